@@ -1,6 +1,6 @@
 //! `cargo xtask live`: tests storescope's advice against whole brokers with real clients.
 //!
-//! docs/development/live-trials.md describes the trials. The plan trials are in [`trial`] and
+//! xtask/laboratory/README.md describes the trials. The plan trials are in [`trial`] and
 //! [`judge`], and the other kinds are in [`startup`], [`salvage`], [`power_cut`], [`fillers`],
 //! [`lost_metadata`], [`mutations`] and [`ageing`].
 
