@@ -160,7 +160,7 @@ pub enum FindingRole {
     NoLog,
 }
 
-/// What a claim is about. `docs/advice.md` says which files make each one.
+/// What a claim is about. `docs/json.md` says when each one holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum ClaimSubject {

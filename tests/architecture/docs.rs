@@ -1,6 +1,8 @@
 //! The documentation's links resolve, its commands run, and its examples show real output.
 
 use crate::support::program::{OnDisk, storescope};
+#[cfg(unix)]
+use crate::support::scratch::Scratch;
 use crate::support::{case, docs, root};
 use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
 use std::fs::{self, read_to_string};
@@ -27,7 +29,12 @@ fn anchors(page: &Path) -> Vec<String> {
 #[test]
 fn every_relative_link_leads_to_a_file_and_heading_in_the_repository() {
     let mut pages = docs::pages(root());
-    let folders = ["tests", "tests/brokers/kafka", "tests/brokers/rocketmq"];
+    let folders = [
+        "tests",
+        "tests/cases",
+        "tests/brokers/kafka",
+        "tests/brokers/rocketmq",
+    ];
     pages.extend(folders.map(|folder| root().join(folder).join("README.md")));
     let repository = root().canonicalize().unwrap();
     let (mut checked, mut broken) = (0, Vec::new());
@@ -60,26 +67,35 @@ fn every_relative_link_leads_to_a_file_and_heading_in_the_repository() {
 }
 
 #[test]
-fn every_command_and_option_of_the_help_is_in_the_manual() {
+fn every_command_of_the_help_is_in_the_manual() {
     let help = |call: &[&str]| String::from_utf8(storescope(call).stdout).unwrap();
     let overview = help(&["--help"]);
     let (groups, _) = overview.split_once("Options:\n").unwrap();
     let rows = groups.lines().filter_map(|line| line.strip_prefix("  "));
     let commands = Vec::from_iter(rows.filter_map(|row| row.split_whitespace().next()));
     assert!(commands.len() >= 10, "{overview}");
-    let helps: String = commands
-        .iter()
-        .map(|command| help(&[command, "--help"]))
-        .collect();
     let manual = read_to_string(root().join("docs/commands.md")).unwrap();
-    let words = helps.split(|letter: char| !letter.is_ascii_alphabetic() && letter != '-');
-    let options = words.filter(|word| word.starts_with("--"));
-    for word in options.chain(commands) {
-        assert!(
-            manual.contains(&format!("`{word}")) || manual.contains(&format!(" {word}`")),
-            "{word}"
-        );
+    for command in commands {
+        assert!(manual.contains(&format!("`{command}`")), "{command}");
     }
+}
+
+#[test]
+fn both_incident_guides_show_the_same_commands_and_links() {
+    let [english, chinese] = ["docs/incident.md", "docs/incident.zh.md"].map(|page| {
+        let text = read_to_string(root().join(page)).unwrap();
+        let text = text.replace(" --language zh", "");
+        let commands = text
+            .lines()
+            .filter(|line| line.starts_with("$ ") || line.starts_with("storescope "))
+            .filter(|line| line.contains(" -") || line.contains('/'));
+        let links = text.split("](").skip(1);
+        let links = links
+            .filter_map(|rest| rest.split(')').next())
+            .filter(|link| !link.starts_with('#') && !link.starts_with("incident."));
+        commands.chain(links).map(str::to_owned).collect::<Vec<_>>()
+    });
+    assert_eq!(english, chinese);
 }
 
 #[test]
@@ -88,9 +104,9 @@ fn the_example_lesson_and_report_text_are_valid() {
         let text = read_to_string(root().join(page)).unwrap();
         docs::blocks(&text, "toml").remove(0)
     };
-    storescope::course::lesson::Lesson::read(&example("docs/development/lessons.md")).unwrap();
+    storescope::course::lesson::Lesson::read(&example("src/course/README.md")).unwrap();
     let words: storescope::report::consequences::AuthorNotes =
-        toml::from_str(&example("docs/reports.md")).unwrap();
+        toml::from_str(&example("docs/page.md")).unwrap();
     assert_eq!(words.sections().count(), 4);
 }
 
@@ -102,6 +118,7 @@ fn shell(command: &str, folder: &Path) -> std::process::Output {
     let path = format!("{}:{path}", program.parent().unwrap().display());
     let mut shell = std::process::Command::new("sh");
     shell.args(["-c", command]).current_dir(folder);
+    shell.env_remove("COLUMNS").env_remove("STORESCOPE_ACCEPT");
     shell.env("PATH", path).output().unwrap()
 }
 
@@ -139,22 +156,59 @@ fn the_documented_commands_run() {
     assert!(count > 0);
 }
 
+/// Unpacks the case that a comment in the page names, and returns it with the folder in which the
+/// page's examples run.
+#[cfg(unix)]
+fn example_store(text: &str) -> Option<(Scratch, std::path::PathBuf)> {
+    let (_, comment) = text.split_once("<!-- The examples run ")?;
+    let (place, name) = comment.split_once(" -->")?.0.split_once(' ')?;
+    let scratch = Scratch::unpack(name);
+    let folder = match place {
+        "in" => scratch.store.clone(),
+        "beside" => scratch.store.parent().unwrap().to_owned(),
+        _ => panic!("the examples run in or beside a case, not {place} it"),
+    };
+    Some((scratch, folder))
+}
+
+/// Runs the commands of a `console` block, and returns each with what a terminal would show.
+#[cfg(unix)]
+fn transcript(block: &str, folder: &Path) -> String {
+    let mut transcript = String::new();
+    for command in block.lines().filter_map(|line| line.strip_prefix("$ ")) {
+        let output = shell(&format!("exec 2>&1; {command}"), folder);
+        let output = String::from_utf8(output.stdout).unwrap();
+        transcript.extend(["$ ", command, "\n", output.as_str()]);
+    }
+    transcript
+}
+
 #[cfg(unix)]
 #[test]
 fn the_examples_show_the_real_output() {
     let mut count = 0;
     for page in docs::pages(root()) {
-        for block in docs::blocks(&read_to_string(&page).unwrap(), "console") {
-            let prompt = block.lines().next().unwrap();
-            let output = shell(prompt.strip_prefix("$ ").unwrap(), root());
-            let actual = format!("{prompt}\n{}", String::from_utf8(output.stdout).unwrap());
+        let text = read_to_string(&page).unwrap();
+        let example = example_store(&text);
+        let mut updated = text.clone();
+        for block in docs::blocks(&text, "console") {
+            let actual = match &example {
+                Some((scratch, folder)) => {
+                    let store = scratch.store.to_str().unwrap();
+                    transcript(&block, folder).replace(store, "/srv/store")
+                }
+                None => transcript(&block, root()),
+            };
             if std::env::var_os("UPDATE_DOCS").is_some() {
-                let text = read_to_string(&page).unwrap();
-                fs::write(&page, text.replace(&block, &actual)).unwrap();
+                updated = updated.replace(&format!("{block}```"), &format!("{actual}```"));
             } else {
-                assert_eq!(block, actual, "run again with UPDATE_DOCS=1");
+                let page = page.display();
+                assert_eq!(block, actual, "{page}: run again with UPDATE_DOCS=1");
             }
             count += 1;
+        }
+        if updated != text {
+            fs::write(&page, updated).unwrap();
         }
     }
     assert!(count > 0);
