@@ -4,12 +4,12 @@
 use crate::support::answers::{prose_lines, sentences};
 use crate::support::incidents::{operation, site};
 use crate::support::scratch::{STARTUP_TIME, Scratch, cases, stdout};
-use crate::support::steps::screen;
+use crate::support::steps::{run_in_shell, screen};
 use rayon::prelude::*;
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::fs;
-use std::process::{Command, Output};
+use std::process::Output;
 
 const FOLDERS: [&str; 8] = [
     "advice/all_clear",
@@ -23,7 +23,8 @@ const FOLDERS: [&str; 8] = [
 ];
 /// Unless `EVERY` is set, one store in this many is judged.
 const SAMPLE: usize = 4;
-const REFUSED: i32 = 3;
+/// The lowest status of a command that has not done its work.
+const FAILED: i32 = 3;
 
 /// A recorded store or cluster, with the command that an operator would run on it.
 struct Case {
@@ -59,14 +60,7 @@ impl Case {
     }
 
     fn shell(&self, line: &str) -> Output {
-        let script = format!("storescope() {{ \"$0\" \"$@\"; }}\n{line}");
-        let mut shell = Command::new("sh");
-        shell.args(["-c", &script, env!("CARGO_BIN_EXE_storescope")]);
-        let shell = shell.env_remove("COLUMNS");
-        shell
-            .current_dir(self.scratch.folder.path())
-            .output()
-            .unwrap()
+        run_in_shell(line, self.scratch.folder.path())
     }
 
     fn ask(&self, options: &str) -> String {
@@ -84,7 +78,8 @@ struct Verdict {
 fn judge(folder: &str, name: &str) -> Verdict {
     let case = Case::unpack(folder, name);
     let [english, chinese] = ["en", "zh"].map(|it| case.ask(&format!("--language {it}")));
-    let answer: Value = serde_json::from_str(&case.ask("--json")).unwrap_or_default();
+    let answer: Value = serde_json::from_str(&case.ask("--json"))
+        .unwrap_or_else(|error| panic!("{folder}/{name} has no JSON: {error}"));
     let steps = answer["advice"]["steps"].as_array().into_iter().flatten();
     let mut faults = repetitions(&english, &["Startthebroker", "Startthenodes,"]);
     faults.extend(repetitions(&chinese, &["启动broker", "启动各节点，"]));
@@ -101,7 +96,11 @@ fn judge(folder: &str, name: &str) -> Verdict {
             let output = case.shell(line);
             let errors = String::from_utf8_lossy(&output.stderr);
             // An analysis of incomplete input has this status too, but prints its answer.
-            if output.status.code() >= Some(REFUSED) && errors.contains("storescope:") {
+            let is_error = ["storescope:", "error:"]
+                .iter()
+                .any(|it| errors.contains(it));
+            let has_failed = output.status.code().is_none_or(|status| status >= FAILED);
+            if has_failed && is_error {
                 faults.push(format!("`{line}` is refused: {errors}"));
             }
         }
@@ -231,7 +230,7 @@ fn every_answer_is_short_consistent_and_can_be_followed() {
     if is_complete && long.len() * 10 > damaged.len() {
         faults.extend(long);
     }
-    assert!(healthy.len() >= 10 && damaged.len() >= 40, "{names:?}");
+    assert!(healthy.len() * 12 >= names.len() && damaged.len() >= 40);
     assert!(faults.is_empty(), "{faults:#?}");
 }
 
@@ -265,4 +264,15 @@ fn steps_that_assume_no_copy_restore_nothing() {
         "{text}"
     );
     assert!(!steps.contains("backup"), "{text}");
+}
+
+#[test]
+fn a_step_that_deletes_files_is_preceded_by_its_condition() {
+    let text = screen(&operation("kafka-two-topic-ids", ""));
+    let (question, steps) = text.split_once(" 1. ").unwrap();
+    assert!(
+        question.contains("move that partition away instead"),
+        "{text}"
+    );
+    assert!(steps.contains("delete each such file"), "{text}");
 }

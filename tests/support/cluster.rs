@@ -192,10 +192,7 @@ impl Cluster {
     /// Runs a printed command with `sh`, which finds storescope.
     #[track_caller]
     pub fn shell(&self, command: &str) -> String {
-        let script = format!("storescope() {{ \"$0\" \"$@\"; }}\n{command}");
-        let mut shell = Command::new("sh");
-        shell.args(["-c", &script, env!("CARGO_BIN_EXE_storescope")]);
-        let output = shell.current_dir(&self.scratch.store).output().unwrap();
+        let output = super::steps::run_in_shell(command, &self.scratch.store);
         assert!(output.status.success(), "{command}: {output:?}");
         String::from_utf8(output.stdout).unwrap()
     }

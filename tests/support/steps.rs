@@ -3,6 +3,7 @@
 use super::incidents::json;
 use super::scratch::{Scratch, stdout};
 use serde_json::Value;
+use std::path::Path;
 use std::process::{Command, Output};
 
 /// Returns the text of `recover` up to its basis, on one line.
@@ -58,4 +59,13 @@ pub fn stated_losses(store: &Scratch) -> [u64; 2] {
             .filter_map(|problem| problem["lost"][column].as_u64())
             .sum()
     })
+}
+
+/// Runs a printed command in `folder` with `sh`, which finds storescope.
+pub fn run_in_shell(command: &str, folder: &Path) -> Output {
+    let script = format!("storescope() {{ \"$0\" \"$@\"; }}\n{command}");
+    let mut shell = Command::new("sh");
+    shell.args(["-c", &script, env!("CARGO_BIN_EXE_storescope")]);
+    let shell = shell.env_remove("COLUMNS").current_dir(folder);
+    shell.output().unwrap()
 }
