@@ -120,8 +120,7 @@ impl<'b> BrokerList<'b> {
     }
 
     /// Replaces the archives in the input by their files.
-    #[doc(hidden)]
-    pub fn expand_archives(
+    pub(crate) fn expand_archives(
         self,
         input: Store,
         progress: &mut dyn FnMut(Progress),

@@ -150,7 +150,7 @@ impl ClusterWords<'_> {
         }
     }
 
-    pub(super) fn nodes_of(&self, problem: &ClusterProblem<'_>) -> String {
+    fn nodes_of(&self, problem: &ClusterProblem<'_>) -> String {
         self.list(problem.nodes.iter().map(|node| self.name(*node)))
     }
 

@@ -52,11 +52,16 @@ fn repairs_before_start(context: &SummaryContext<'_>) -> bool {
 /// Returns true if the headline permits the startup with a loss, and does not say that other steps
 /// precede it.
 fn acts_before_start(context: &SummaryContext<'_>) -> bool {
-    let (diagnosis, first) = (context.diagnosis, context.diagnosis.steps().first());
-    matches!(diagnosis.headline(), Headline::Start(_))
+    matches!(context.diagnosis.headline(), Headline::Start(_))
         && context.lost_user_message_count() > 0
         && context.applied_plan().is_none()
-        && first.is_some_and(|step| !step.starts_broker())
+        && !starts_first(context)
+}
+
+/// Returns true if no step precedes the startup.
+fn starts_first(context: &SummaryContext<'_>) -> bool {
+    let first = context.diagnosis.steps().first();
+    first.is_none_or(AdvisedStep::starts_broker)
 }
 
 fn leads_with_repair(context: &SummaryContext<'_>) -> bool {
@@ -195,11 +200,7 @@ fn all_clear_headline(context: &SummaryContext<'_>, _proof: &AllClear) -> (Tone,
 /// Says when the precautions are due, and what a fault repeats in spite of them.
 fn precaution_headline(context: &SummaryContext<'_>) -> Sentence {
     let diagnosis = context.diagnosis;
-    if diagnosis
-        .steps()
-        .first()
-        .is_some_and(AdvisedStep::starts_broker)
-    {
+    if starts_first(context) {
         return context.text(keys::SUMMARY_START_AFTER_STEPS);
     }
     match repeats_in_headline(context) {
@@ -219,10 +220,7 @@ pub(super) fn repeats_in_headline(context: &SummaryContext<'_>) -> u64 {
     let is_named = matches!(diagnosis.headline(), Headline::Start(Objection::Precaution))
         && context.applied_plan().is_none()
         && context.lost_user_message_count() == 0
-        && !diagnosis
-            .steps()
-            .first()
-            .is_some_and(AdvisedStep::starts_broker)
+        && !starts_first(context)
         && costs.any(|cost| cost.of(Harm::Redelivery) > 0);
     let ledger = diagnosis.as_it_is().filter(|_| is_named);
     ledger.map_or(0, Ledger::redelivered)
