@@ -3,6 +3,7 @@
 
 use crate::broker::{BadRequest, BrokerModel, RecoveryOptions};
 use crate::facts;
+use crate::model::lab_action::SimulatedWriteOrFault;
 use crate::model::{Fact, Finding, Outcome, Scope, Severity, ids};
 use crate::store::{Store, StorePath};
 use std::rc::Rc;
@@ -30,7 +31,14 @@ pub(crate) fn report_missing_parts(
     }
     let marker = broker.info().stop_file.map(StorePath::new);
     let mut parts = broker.missing_paths(store);
-    parts.retain(|part| !options.has_no_marker || Some(part) != marker.as_ref());
+    // A file that the user has deleted in the lab was not left out of the input.
+    let is_deleted = |part: &StorePath| {
+        let mut actions = options.actions.iter();
+        actions.any(|it| matches!(it, SimulatedWriteOrFault::Delete { file } if file == part))
+    };
+    parts.retain(|part| {
+        Some(part) != marker.as_ref() || !options.has_no_marker && !is_deleted(part)
+    });
     if parts.is_empty() {
         return Ok(());
     }
