@@ -36,6 +36,15 @@ impl AdvisedStep {
         }
     }
 
+    /// Returns the findings that the step is for.
+    pub(crate) fn findings(&self) -> impl Iterator<Item = &Finding> {
+        let remedies = match &self.kind {
+            StepKind::Apply(remedies) => remedies.as_slice(),
+            _ => &[],
+        };
+        remedies.iter().filter_map(Remedy::finding)
+    }
+
     pub(crate) fn lists_losses(&self) -> bool {
         matches!(&self.kind, StepKind::Apply(remedies) if remedies.contains(&Remedy::ListLosses))
     }
@@ -167,7 +176,7 @@ impl Grounds<'_> {
             ..Procedure::default()
         };
         let mut restores = self.steps_in(Phase::Restore);
-        let needs_no_copy = restores.is_empty();
+        let needs_copy = !restores.is_empty();
         restores.extend(self.steps_in(Phase::FillGap));
         let again = self.for_all_causes(StepKind::AnalyseAgain);
         if self
@@ -189,32 +198,38 @@ impl Grounds<'_> {
         }
         let own = self.steps_to_startup();
         let repairs = own.iter().any(|step| step.repair().is_some());
-        let assumption = if self.presumes_only_copy() {
-            Assumption::HasReplica
-        } else if needs_no_copy && self.basis.has_replicas() && !restores.is_empty() {
+        if let Some(assumption) = self.copy_to_rely_on(needs_copy, repairs) {
+            procedure.questions.push(self.question(assumption));
+            procedure.steps.extend(match assumption {
+                Assumption::HasReplica => vec![self.for_all_causes(StepKind::CompareNodes)],
+                _ => restores.into_iter().chain([again]).collect(),
+            });
+            if assumption != Assumption::HasNeededCopy {
+                procedure.steps_without_copy = own;
+            }
+            return procedure;
+        }
+        // A replica that the files show fills the gaps, without a question.
+        if self.basis.has_replicas() && !restores.is_empty() {
             restores.extend(own);
             return self.with_own_steps(procedure, restores);
-        } else if needs_no_copy {
-            let may_restore = self.has_restorable_loss() || !restores.is_empty();
-            (procedure.questions).extend(may_restore.then(|| self.question_without_copy()));
-            return self.with_own_steps(procedure, own);
-        } else if !serves_without_copy(self.plans, &self.problems) {
-            Assumption::HasNeededCopy
-        } else if self.basis.has_replicas() || !repairs {
-            Assumption::HasCopy
-        } else {
-            procedure.questions.push(self.question_without_copy());
-            return self.with_own_steps(procedure, own);
-        };
-        procedure.questions.push(self.question(assumption));
-        procedure.steps.extend(match assumption {
-            Assumption::HasReplica => vec![self.for_all_causes(StepKind::CompareNodes)],
-            _ => restores.into_iter().chain([again]).collect(),
-        });
-        if assumption != Assumption::HasNeededCopy {
-            procedure.steps_without_copy = own;
         }
-        procedure
+        let may_restore = self.has_restorable_loss() || !restores.is_empty();
+        (procedure.questions).extend(may_restore.then(|| self.question_without_copy()));
+        self.with_own_steps(procedure, own)
+    }
+
+    /// Returns the other copy on which the steps rely, if they do.
+    fn copy_to_rely_on(&self, restores: bool, repairs: bool) -> Option<Assumption> {
+        if self.presumes_only_copy() {
+            Some(Assumption::HasReplica)
+        } else if !restores {
+            None
+        } else if !serves_without_copy(self.plans, &self.problems) {
+            Some(Assumption::HasNeededCopy)
+        } else {
+            (self.basis.has_replicas() || !repairs).then_some(Assumption::HasCopy)
+        }
     }
 
     /// Asks whether there is a copy after all, and knows what it would restore.

@@ -3,6 +3,8 @@
 use super::{Analysis, Answers};
 use crate::broker::repaired_copy::CopyLayout;
 use crate::broker::{BadRequest, RecoveryOptions};
+use crate::contents::loss_table::LossTable;
+use crate::contents::repaired::RepairedStartup;
 use crate::input::{self, OpenedStore};
 use crate::lab::{SimulationError, options_with_setting_edits};
 use crate::model::Progress;
@@ -10,6 +12,7 @@ use crate::model::edit::{self, Edit};
 use crate::model::result::outcome::{Fate, FileFate};
 use crate::model::result::plan::Plan;
 use crate::operations;
+use crate::planner::assessment::visit_losses;
 use crate::planner::with_folders_moved_back;
 use crate::store::find::end_of_data;
 use crate::store::{ReadError, Store, StorePath};
@@ -115,6 +118,32 @@ impl Analysis {
             Some(plan) => self.after_plan(plan),
             None => Ok(self.starting_now()),
         }
+    }
+
+    /// Simulates the startup after the advised repair, for a picture. Returns `None` if there is no
+    /// such repair, or if a capsule lacks the files for it.
+    #[doc(hidden)]
+    pub fn repaired_startup(
+        &self,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Option<RepairedStartup>, SimulationError> {
+        if !self.opened.has_all_bytes() || !self.options.has_no_store_edits() {
+            return Ok(None);
+        }
+        // If the plans have failed, the outcome's findings say why.
+        let plans = self.assessment(progress)?.plans.as_deref();
+        let best = plans.ok().and_then(Plan::best_local);
+        let Some(plan) = best.filter(|plan| !plan.is_unrepaired()) else {
+            return Ok(None);
+        };
+        let repaired = self.after_plan(plan)?;
+        let startup = repaired.startup(progress)?;
+        let (mut outcome, mut table) = (startup.outcome.clone(), LossTable::default());
+        let visit = &mut |loss| table.add(&loss, &startup.outcome.map.clock);
+        let (baseline, options) = (repaired.baseline(), &repaired.options);
+        outcome.losses = visit_losses(baseline, startup, options, visit, progress)?;
+        let losses = table.map;
+        Ok(Some(RepairedStartup { outcome, losses }))
     }
 
     /// Returns the directories that `plan` changes, and the settings that point the broker at their

@@ -10,6 +10,7 @@ pub mod loss_map;
 pub mod loss_table;
 pub mod node_pair;
 pub mod node_report;
+pub mod repaired;
 pub mod replicas;
 pub mod rows;
 

@@ -18,6 +18,10 @@ pub struct NodeReport {
     pub exportable: u64,
     /// The later findings in words, as the summaries of earlier releases have it.
     pub after_startup: Option<NodeStep>,
+    /// The broker and its version, for the heading of a report.
+    pub release: Option<String>,
+    /// The time of the newest message.
+    pub last_write_ms: Option<i64>,
 }
 
 impl NodeReport {

@@ -12,6 +12,7 @@ use crate::contents::log_records::{
 };
 use crate::contents::loss_map::{DamagedRange, DiagramRowLosses, LossMap};
 use crate::contents::loss_table::LostTopic;
+use crate::contents::repaired::RepairedStartup;
 use crate::contents::rows::Explanation;
 use crate::model::Scope;
 use crate::model::edit::Edit;
@@ -85,6 +86,7 @@ pub(crate) struct PictureEvidence {
     pub chosen: Option<Location>,
     pub groups: Option<ConsumerOffsets>,
     pub plans: Option<Vec<Plan>>,
+    pub repaired: Option<RepairedStartup>,
 }
 
 impl PictureEvidence {
@@ -99,6 +101,7 @@ impl PictureEvidence {
             chosen,
             groups,
             plans,
+            repaired,
         } = &mut self;
         aliases.replace_in_outcome(outcome);
         losses.apply(aliases);
@@ -107,7 +110,16 @@ impl PictureEvidence {
         chosen.apply(aliases);
         groups.apply(aliases);
         plans.apply(aliases);
+        repaired.apply(aliases);
         self
+    }
+}
+
+impl Redact for RepairedStartup {
+    fn apply(&mut self, aliases: &mut Aliases) {
+        let Self { outcome, losses } = self;
+        aliases.replace_in_outcome(outcome);
+        losses.apply(aliases);
     }
 }
 

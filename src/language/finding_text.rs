@@ -55,6 +55,10 @@ kinds! {
     Next = "next",
     /// When that order does not apply, and what to do then.
     Otherwise = "otherwise",
+    /// What the order assumes, if it would do harm otherwise. It comes before the steps.
+    Question = "question",
+    /// That assumption as a question, whose answer is yes.
+    Ask = "ask",
     /// Which files the operator should restore. It takes precedence over `Next`.
     Restore = "restore",
     /// The broker's own command for that. It is left out if the finding lacks one of its values.

@@ -107,7 +107,7 @@ impl Sentence {
     }
 
     /// Returns the text up to its first full stop outside code.
-    pub(crate) fn first_sentence(self) -> Self {
+    pub fn first_sentence(self) -> Self {
         self.split_first_sentence().0
     }
 

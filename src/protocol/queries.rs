@@ -6,6 +6,7 @@ use crate::contents::InspectedBytes;
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::contents::filter::Filter;
 use crate::contents::log_records::{LogSlice, LogWindow, TopicTotals, WindowRequest};
+use crate::contents::loss_map::LossMap;
 use crate::contents::loss_table::{LossFilter, LostRows, LostTopic};
 use crate::contents::node_pair::NodePairComparison;
 use crate::contents::replicas::ReplicaComparison;
@@ -31,6 +32,7 @@ use crate::server_log::ServerLogCheck;
 use crate::store::find::SearchResult;
 use crate::store::{ReadError, StorePath};
 use crate::view_model::compare::side_by_side::RecoveryComparison;
+use crate::view_model::results::overview::Overview;
 use serde::{Deserialize, Serialize};
 
 /// A query about the open store or its recovery. A new query needs a variant here, a variant of
@@ -193,9 +195,12 @@ pub enum Question {
         filter: Box<LossFilter>,
         lines: ExportFormat,
     },
-    /// Asks `Losses`, `LostTopics` or `LossLines` about the user messages that stay lost after the
-    /// advised repair. The answer is that of the inner question.
+    /// Asks about the store after the advised repair. The answer is that of the inner question.
+    /// `Losses`, `LostTopics` and `LossLines` cover only the user messages that stay lost.
     AfterRepair(Box<Question>),
+    /// Simulates the startup after the advised repair. Its outcome precedes the answer, as
+    /// [`super::Response::Part`].
+    RepairedStartup,
     /// Searches the file of `place` for `needle`, starting at `place`.
     Seek {
         place: Location,
@@ -264,6 +269,7 @@ impl Question {
             | Self::LogWindow(_)
             | Self::SliceTotals(_)
             | Self::AfterRepair(_)
+            | Self::RepairedStartup
             | Self::LossLines { .. } => StoreSnapshotPoint::AfterReput,
             Self::Look { place, .. }
             | Self::Open { place }
@@ -339,6 +345,7 @@ pub enum Answer {
     StepsOf(Vec<Step>),
     LogWindow(Result<Box<LogWindow>, ReadError>),
     SliceTotals(Result<Vec<TopicTotals>, ReadError>),
+    RepairedStartup(Result<Box<(Overview, LossMap)>, String>),
 }
 
 impl Answer {

@@ -2,24 +2,23 @@
 
 use super::document::{Block, Column, Document, MAX_ROWS};
 use super::first_page::{
-    redaction_notice, write_author_notes, write_problems, write_recommendation,
+    names_label, redaction_notice, write_author_notes, write_problems, write_recommendation,
 };
 use super::picture::{WIDTH, svg_file};
 use super::{Format, ReportOptions, html, markdown};
-use crate::advice::ClusterDiagnosis;
 use crate::contents::node_report::{NodeStep, Translations};
 use crate::contents::replicas::ReplicaComparison;
 use crate::evidence::aliases::Aliases;
 use crate::facts;
 use crate::language::escape::escape_control_keeping_lines;
 use crate::language::{Language, Sentence, keys, numbers};
-use crate::view_model::cluster::advice;
+use crate::view_model::cluster::advice::{self, with_commands_of, with_words};
 use crate::view_model::cluster::incident::ClusterIncident;
-use crate::view_model::cluster::summary::cluster_summary;
 use crate::view_model::cluster::words::{ClusterWords, invocation_for_copies};
 use crate::view_model::summary::DescribedStep;
 use crate::view_model::{compare, diagram};
 use serde_json::json;
+use std::collections::BTreeSet;
 
 /// Renders the report of all nodes of a comparison.
 pub fn cluster_report(mut comparison: ReplicaComparison, options: &ReportOptions) -> String {
@@ -27,10 +26,12 @@ pub fn cluster_report(mut comparison: ReplicaComparison, options: &ReportOptions
         redact(&mut comparison);
     }
     let (comparison, language) = (&comparison, options.language);
+    let invocation = &invocation_for_copies(comparison);
+    let blocks = || with_commands_of(invocation, comparison, language, |it| blocks(it, options));
     match options.format {
-        Format::Html => html::render(&blocks(comparison, options), options),
-        Format::Markdown => markdown::render(&blocks(comparison, options), options),
-        Format::Svg => saved_picture(comparison, language),
+        Format::Html => html::render(&blocks(), options),
+        Format::Markdown => markdown::render(&blocks(), options),
+        Format::Svg => with_words(comparison, language, |words| saved_picture(words, options)),
         Format::Json => {
             let report = json!({
                 "madeMs": options.made_ms,
@@ -99,13 +100,20 @@ fn translations(key: &str) -> Translations {
 }
 
 /// Returns the picture with the verdict, and with the problems as the key to its pins.
-fn saved_picture(comparison: &ReplicaComparison, language: Language) -> String {
-    let summary = cluster_summary(comparison, language, &invocation_for_copies(comparison));
-    let mut heading = vec![("name", summary.headline.to_string())];
+fn saved_picture(words: &ClusterWords<'_>, options: &ReportOptions) -> String {
+    let (comparison, language) = (words.diagnosis.comparison, words.language);
+    let summary = words.summary();
+    let about = metadata(comparison, options).into_iter();
+    let about: Vec<_> = about.map(|(name, it)| format!("{name}: {it}")).collect();
+    let mut heading = vec![
+        ("title", ClusterIncident::new(words).title),
+        ("name", summary.headline.to_string()),
+        ("count", about.join(" · ")),
+    ];
     heading.extend(
         (1..)
             .zip(&summary.causes)
-            .map(|(number, cause)| ("count", format!("{number}. {}", cause.brief))),
+            .map(|(number, cause)| ("key", format!("{number}. {}", cause.brief))),
     );
     svg_file(
         &diagram::replicas::draw(comparison, language, WIDTH),
@@ -113,18 +121,13 @@ fn saved_picture(comparison: &ReplicaComparison, language: Language) -> String {
     )
 }
 
-fn blocks(comparison: &ReplicaComparison, options: &ReportOptions) -> Vec<Block> {
-    let language = options.language;
-    let words = ClusterWords {
-        diagnosis: &ClusterDiagnosis::new(comparison),
-        language,
-        invocation: &invocation_for_copies(comparison),
-        is_repaired: false,
-    };
-    let (summary, incident) = (words.summary(), ClusterIncident::new(&words));
+fn blocks(words: &ClusterWords<'_>, options: &ReportOptions) -> Vec<Block> {
+    let (comparison, language) = (words.diagnosis.comparison, words.language);
+    let (summary, incident) = (words.summary(), ClusterIncident::new(words));
+    let metadata = Block::Metadata(metadata(comparison, options));
     let mut document = Document {
         language,
-        blocks: vec![Block::Title(incident.title), metadata(comparison, options)],
+        blocks: vec![Block::Title(incident.title), metadata],
     };
     document.paragraph(incident.opening);
     document.push(Block::Picture(diagram::replicas::draw(
@@ -144,20 +147,35 @@ fn blocks(comparison: &ReplicaComparison, options: &ReportOptions) -> Vec<Block>
     document.blocks
 }
 
-fn metadata(comparison: &ReplicaComparison, options: &ReportOptions) -> Block {
+/// Returns the lines below the title, as in the report of one node.
+fn metadata(
+    comparison: &ReplicaComparison,
+    options: &ReportOptions,
+) -> Vec<(&'static str, String)> {
+    let language = options.language;
     let names: Vec<_> = comparison.nodes.iter().map(|node| &*node.name).collect();
+    let reports = || comparison.nodes.iter().map(|node| &node.report);
+    let releases: BTreeSet<_> = reports().filter_map(|it| it.release.as_deref()).collect();
+    let releases = releases.into_iter().collect::<Vec<_>>().join(", ");
+    let last_write = reports().filter_map(|report| report.last_write_ms).max();
     let lines = [
+        (
+            keys::REPORT_RELEASE,
+            Some(releases).filter(|it| !it.is_empty()),
+        ),
         (keys::CLUSTER_REPORT_NODES, Some(names.join(", "))),
+        (keys::REPORT_LAST_WRITE, last_write.map(numbers::time)),
         (keys::REPORT_MADE, options.made_ms.map(numbers::time)),
+        (keys::REPORT_NAMES, Some(names_label(options).to_owned())),
         (
             keys::REPORT_TOOL,
             Some(format!("storescope {}", crate::tool::version())),
         ),
     ];
-    let known = lines
-        .into_iter()
-        .filter_map(|(key, value)| Some((options.language.text(key), value?)));
-    Block::Metadata(known.collect())
+    let known = lines.into_iter();
+    known
+        .filter_map(|(key, value)| Some((language.text(key), value?)))
+        .collect()
 }
 
 fn write_copies(comparison: &ReplicaComparison, document: &mut Document) {

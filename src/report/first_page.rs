@@ -173,6 +173,14 @@ pub(super) fn write_author_notes(options: &ReportOptions, document: &mut Documen
     }
 }
 
+pub(super) fn names_label(options: &ReportOptions) -> &'static str {
+    options.language.text(if options.with_names {
+        keys::REPORT_NAMES_REAL
+    } else {
+        keys::REPORT_NAMES_ALIASES
+    })
+}
+
 fn metadata_lines(report: &ReportContext<'_>) -> Vec<(&'static str, String)> {
     let broker = &report.outcome.broker;
     let mut release = format!("{} {}", broker.family, broker.release);
@@ -183,11 +191,6 @@ fn metadata_lines(report: &ReportContext<'_>) -> Vec<(&'static str, String)> {
     }
     let made = report.options.made_ms.map(numbers::time);
     let at = report.evidence.asked.at.map(numbers::time);
-    let names = if report.options.with_names {
-        keys::REPORT_NAMES_REAL
-    } else {
-        keys::REPORT_NAMES_ALIASES
-    };
     let lines = [
         (keys::REPORT_RELEASE, Some(release)),
         (
@@ -196,7 +199,10 @@ fn metadata_lines(report: &ReportContext<'_>) -> Vec<(&'static str, String)> {
         ),
         (keys::REPORT_STARTUP_TIME, at),
         (keys::REPORT_MADE, made),
-        (keys::REPORT_NAMES, Some(report.translate(names).to_owned())),
+        (
+            keys::REPORT_NAMES,
+            Some(names_label(report.options).to_owned()),
+        ),
         (
             keys::REPORT_TOOL,
             Some(format!("storescope {}", report.outcome.tool)),

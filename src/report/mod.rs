@@ -9,7 +9,8 @@
 //! | `document` | the blocks that the first page and the appendix consist of |
 //! | `html`, `markdown` | lay out the blocks |
 //! | `picture` | the diagrams as SVG |
-//! | `saved_picture` | the Timeline as a file of its own |
+//! | `outcomes` | the picture of the repaired startup below the other |
+//! | `saved_picture` | the tracks as a file of their own |
 //! | `markup` | the style sheet and the escaping for HTML and SVG |
 //! | [`loss_export`] | the lost messages as CSV or JSON lines |
 //! | [`script`] | a plan as a shell script |
@@ -30,17 +31,19 @@ pub mod loss_export;
 mod markdown;
 mod markup;
 mod operator;
+mod outcomes;
 mod picture;
 mod saved_picture;
 pub mod script;
 
 pub use cluster::cluster_report;
 pub use picture::Figure;
-pub use saved_picture::{PictureOptions, saved_picture, timeline_svg};
+pub use saved_picture::{PictureOptions, saved_outcomes, saved_picture, timeline_svg};
 
 use crate::advice::Diagnosis;
 use crate::contents::log_records::{LogWindow, WindowRequest};
 use crate::contents::loss_table::{LostTopic, LostTopics};
+use crate::contents::repaired::RepairedStartup;
 use crate::evidence::Evidence;
 use crate::evidence::aliases::Aliases;
 use crate::evidence::redact::Redact;
@@ -56,6 +59,7 @@ use consequences::AuthorNotes;
 use document::{Block, Document};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
+use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 /// The file format of a report.
@@ -110,47 +114,56 @@ pub fn report_with_figures(
     figures: &[Figure],
 ) -> String {
     let figures = figures.iter().map(|figure| (figure.clone(), None));
-    render(evidence, options, figures.collect())
+    render((evidence, None), options, figures.collect())
 }
 
-/// Like [`report_with_figures`]. It has `read` fetch the records in view, so that a figure shows
-/// single messages where the Timeline does.
+/// The evidence, and the startup after the advised repair if that was simulated.
+pub type Outcomes = (Evidence, Option<RepairedStartup>);
+
+/// Like [`report`]. Its picture shows both outcomes, one above the other.
+pub fn report_of_outcomes(outcomes: Outcomes, options: &ReportOptions) -> String {
+    render(outcomes, options, Vec::new())
+}
+
+/// Like [`report_of_outcomes`], with `figures`. It has `read` fetch the records in view, so that a
+/// figure shows single messages where the page does.
 pub(crate) fn report_with_records(
-    evidence: Evidence,
+    outcomes: Outcomes,
     options: &ReportOptions,
     figures: &[Figure],
     read: impl Fn(WindowRequest) -> Result<LogWindow, ReadError>,
 ) -> Result<String, ReadError> {
-    let context = ReportContext::new(&evidence, options, &[]);
+    let context = LazyCell::new(|| ReportContext::new(&outcomes, options, &[]));
     let figures = figures.iter().map(|figure| {
         let records = read(picture::figure_tracks(&context, figure, None).request)?;
         Ok((figure.clone(), Some(records)))
     });
     let figures = figures.collect::<Result<_, ReadError>>()?;
-    Ok(render(evidence, options, figures))
+    drop(context);
+    Ok(render(outcomes, options, figures))
 }
 
 /// A figure with the records in its view, if they were read.
 type FigureRecords = (Figure, Option<LogWindow>);
 
 fn render(
-    mut evidence: Evidence,
+    mut outcomes: Outcomes,
     options: &ReportOptions,
     mut figures: Vec<FigureRecords>,
 ) -> String {
-    prepare_evidence(&mut evidence, &mut figures, options);
-    let context = || ReportContext::new(&evidence, options, &figures);
+    prepare_evidence(&mut outcomes, &mut figures, options);
+    let context = || ReportContext::new(&outcomes, options, &figures);
     match options.format {
         Format::Html => html::render(&context().build_document_blocks(), options),
         Format::Markdown => markdown::render(&context().build_document_blocks(), options),
         Format::Svg => picture::standalone_svg(&context()),
-        Format::Json => render_json(evidence, options),
+        Format::Json => render_json(outcomes.0, options),
     }
 }
 
 /// Reduces the evidence to what a report may show, and adds the advice.
 fn prepare_evidence(
-    evidence: &mut Evidence,
+    (evidence, repaired): &mut Outcomes,
     figures: &mut [FigureRecords],
     options: &ReportOptions,
 ) {
@@ -163,6 +176,7 @@ fn prepare_evidence(
     if !options.with_names {
         let aliases = &mut Aliases::default();
         evidence.redact(aliases);
+        repaired.apply(aliases);
         for (_, records) in figures {
             records.apply(aliases);
         }
@@ -229,6 +243,8 @@ struct ReportContext<'r> {
     language: Language,
     evidence: &'r Evidence,
     outcome: &'r Outcome,
+    /// It is `None` unless the steps repair the store.
+    repaired: Option<&'r RepairedStartup>,
     options: &'r ReportOptions,
     figures: &'r [FigureRecords],
     incident: Incident,
@@ -241,7 +257,7 @@ struct ReportContext<'r> {
 
 impl<'r> ReportContext<'r> {
     fn new(
-        evidence: &'r Evidence,
+        (evidence, repaired): &'r Outcomes,
         options: &'r ReportOptions,
         figures: &'r [FigureRecords],
     ) -> Self {
@@ -269,6 +285,7 @@ impl<'r> ReportContext<'r> {
             language: options.language,
             evidence,
             outcome,
+            repaired: repaired.as_ref().filter(|_| diagnosed.advises_repair()),
             options,
             figures,
             summary: diagnosed.summary(

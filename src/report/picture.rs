@@ -1,6 +1,7 @@
 //! The diagrams of a report, and any diagram as SVG text.
 
 use super::markup::{STYLE, escape_html};
+use super::outcomes::draw_outcomes;
 use super::saved_picture::heading_lines;
 use super::{PictureOptions, ReportContext};
 use crate::contents::log_records::LogWindow;
@@ -19,7 +20,7 @@ pub(super) const WIDTH: f64 = 900.0;
 const MARGIN: f64 = 16.0;
 const HEADING_LINE: f64 = 20.0;
 
-/// A view of the Timeline. It has no names, so the report draws it from its own redacted evidence.
+/// A view of the tracks. It has no names, so the report draws it from its own redacted evidence.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Figure {
     /// The index of the partition in the outcome.
@@ -35,6 +36,7 @@ pub struct Figure {
 /// Markdown report.
 pub(super) fn standalone_svg(report: &ReportContext<'_>) -> String {
     let options = PictureOptions {
+        plans: report.evidence.plans.as_deref(),
         made_ms: report.options.made_ms,
         ..PictureOptions::default()
     };
@@ -51,16 +53,14 @@ pub(super) fn inline_svg(diagram: &Diagram) -> String {
     )
 }
 
-/// Draws the picture of the Result section.
+/// Draws the startup, and below it the startup after the repair.
 pub(super) fn result_diagram(report: &ReportContext<'_>) -> Diagram {
     draw(report, |input, pins| {
         let mut options = TrackOptions::compact(input, input.last, WIDTH);
         options.is_final = true;
         options.log = pins.log(input).unwrap_or(options.log);
-        tracks::draw_summary(input, &options, pins)
+        draw_outcomes(tracks::draw_summary, input, &options, pins, report.repaired)
     })
-    .diagram
-    .with_legend(report.language)
 }
 
 pub(super) fn figure_tracks(
@@ -83,10 +83,7 @@ pub(super) fn figure_tracks(
     })
 }
 
-fn draw(
-    report: &ReportContext<'_>,
-    tracks: impl FnOnce(&DiagramInput<'_>, Pins<'_>) -> Tracks,
-) -> Tracks {
+fn draw<T>(report: &ReportContext<'_>, tracks: impl FnOnce(&DiagramInput<'_>, Pins<'_>) -> T) -> T {
     let timeline_layout = TimelineLayout::new(report.outcome, &report.last);
     let losses = LossMap {
         damage: report.evidence.damage.clone(),

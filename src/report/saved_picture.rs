@@ -1,10 +1,14 @@
-//! The Timeline as a file of its own, with the words that let it stand alone.
+//! The tracks as a file of its own, with the words that let it stand alone.
 
+use super::outcomes::draw_outcomes;
 use super::picture::svg_file;
+use crate::contents::repaired::RepairedStartup;
 use crate::evidence::PictureEvidence;
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
 use crate::model::Outcome;
+use crate::model::result::advice::AdvisedAction;
+use crate::model::result::basis::Basis;
 use crate::model::result::plan::Plan;
 use crate::view_model::common::broker_terms::release_label;
 use crate::view_model::diagram::DiagramInput;
@@ -13,6 +17,7 @@ use crate::view_model::diagram::pin::Pins;
 use crate::view_model::diagram::tracks::{self, TrackOptions};
 use crate::view_model::layout::lane_filter::QueueRowFilter;
 use crate::view_model::layout::timeline::TimelineLayout;
+use crate::view_model::results::startup_time::last_known_write;
 use crate::view_model::summary::{Summary, consequence, edited_notice, summary};
 
 /// What a saved picture shows besides the tracks.
@@ -47,8 +52,18 @@ pub fn saved_picture(
     options: &TrackOptions<'_>,
     picture: &PictureOptions<'_>,
 ) -> String {
+    saved_outcomes(input, None, options, picture)
+}
+
+/// Like [`saved_picture`], with the `repaired` startup below the other.
+pub fn saved_outcomes(
+    input: &DiagramInput<'_>,
+    repaired: Option<RepairedStartup>,
+    options: &TrackOptions<'_>,
+    picture: &PictureOptions<'_>,
+) -> String {
     if picture.with_names {
-        return draw(input, options, picture);
+        return draw(input, repaired.as_ref(), options, picture);
     }
     let evidence = PictureEvidence {
         outcome: input.outcome.clone(),
@@ -58,6 +73,7 @@ pub fn saved_picture(
         chosen: options.chosen.cloned(),
         groups: options.groups.cloned(),
         plans: picture.plans.map(<[_]>::to_vec),
+        repaired,
     }
     .redacted();
     let outcome = &evidence.outcome;
@@ -75,6 +91,7 @@ pub fn saved_picture(
             data: &DiagramData::new(outcome, &layout, &last, evidence.losses),
             language: input.language,
         },
+        evidence.repaired.as_ref(),
         // The tracks take only numbers from the state at a step, and all names from the input.
         &TrackOptions {
             log: &evidence.log,
@@ -93,6 +110,7 @@ pub fn saved_picture(
 
 fn draw(
     input: &DiagramInput<'_>,
+    repaired: Option<&RepairedStartup>,
     options: &TrackOptions<'_>,
     picture: &PictureOptions<'_>,
 ) -> String {
@@ -114,9 +132,11 @@ fn draw(
         all: &summary.pins,
         selected: None,
     };
-    let diagram = tracks::draw_with_pins(input, options, pins).diagram;
-    let heading = heading_lines(outcome, &summary, picture, language);
-    svg_file(&diagram.with_legend(language), &heading)
+    let diagram = draw_outcomes(tracks::draw_with_pins, input, options, pins, repaired);
+    svg_file(
+        &diagram,
+        &heading_lines(outcome, &summary, picture, language),
+    )
 }
 
 /// Returns the title, the verdict, the version and the key to the pins, each with its class.
@@ -130,7 +150,17 @@ pub(super) fn heading_lines(
         true => keys::PICTURE_TITLE_CRASH,
         false => keys::PICTURE_TITLE,
     };
+    let written = last_known_write(outcome, &Basis::of(outcome, picture.plans));
+    // A picture has no steps, to which the advice to start after them would refer.
+    let refers_to_steps =
+        summary.action == AdvisedAction::Start && !summary.only_starts() && !picture.is_past;
+    let headline = if refers_to_steps {
+        consequence(outcome, language)
+    } else {
+        summary.headline.clone()
+    };
     let facts = facts! {
+        written = written.map(|ms| language.time_in_seconds(ms)).unwrap_or_default(),
         family = &outcome.broker.family,
         release = release_label(&outcome.broker, language),
         made = picture.made_ms.map(|ms| language.day(ms, true)).unwrap_or_default(),
@@ -139,7 +169,7 @@ pub(super) fn heading_lines(
     let edited = edited_notice(outcome, language).map(|it| ("name", it.to_string()));
     let lines = [
         ("title", language.plain(title, &facts)),
-        ("name", summary.headline.to_string()),
+        ("name", headline.to_string()),
         ("count", language.plain(keys::PICTURE_ABOUT, &facts)),
     ];
     let key = summary

@@ -20,7 +20,6 @@
 //! | [`essay`] | The pages of the course as HTML element trees. |
 //! | [`summary`] | The summary of a result: action, cause, fix and numbers. |
 //! | [`cluster`] | The same for several nodes. |
-//! | [`costs`] | The last chapters of the Timeline's story: the cause and the losses. |
 //! | [`problems`] | Every finding under its problem, and what has been checked. |
 //! | [`wanted_input`] | What the user can add to change the answer. |
 //! | [`advice`] | The summary as one paragraph. |
@@ -33,7 +32,6 @@ pub mod browse;
 pub mod cluster;
 pub mod common;
 pub mod compare;
-pub mod costs;
 pub mod diagram;
 pub mod essay;
 pub mod explained_log;

@@ -1,9 +1,9 @@
 //! Names the files that the input lacks, and that could change the answer.
 
 use super::browse::inventory::{Inventory, KindState};
-use super::summary::Diagnosed;
+use super::summary::{Diagnosed, Summary};
 use crate::advice::Assumption;
-use crate::language::keys;
+use crate::language::{Language, keys};
 use crate::model::effect::Cure;
 use crate::model::ids::{file_roles, node_roles};
 use crate::model::result::problem::{Origin, Problem, Remedy};
@@ -32,6 +32,16 @@ impl WantedInput {
 }
 
 impl Diagnosed<'_> {
+    /// Replaces a headline that absent files make empty or too bold. The advice stays as it is.
+    pub fn with_known_first(self, summary: Summary, language: Language) -> Summary {
+        let wanted = self.wanted_inputs();
+        if !wanted.contains(&WantedInput::Config) {
+            return summary;
+        }
+        let lacks_more = wanted.contains(&WantedInput::RestOfStore);
+        self.with_headline_of_part(summary, lacks_more, language)
+    }
+
     /// Returns what could change the answer.
     pub fn wanted_inputs(self) -> Vec<WantedInput> {
         let Self {

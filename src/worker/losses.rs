@@ -15,48 +15,22 @@ use std::ops::Range;
 /// The number of topics in the menu above the table of lost messages.
 const MAX_TOPICS: usize = 50;
 
-/// The messages that `losses --after-repair --user-messages` prints.
-pub(super) struct RemainingLosses {
-    repaired: Analysis,
-    table: LossTable,
-}
-
-impl RemainingLosses {
-    pub fn count(
-        analysis: &Analysis,
-        progress: &mut dyn FnMut(Progress),
-    ) -> Result<Self, ReadError> {
-        Self::simulate(analysis, progress)
-            .map_err(|error| ReadError::of_file(analysis.store().name(), error.to_string()))
-    }
-
-    fn simulate(
-        analysis: &Analysis,
-        progress: &mut dyn FnMut(Progress),
-    ) -> Result<Self, WorkerError> {
-        let repaired = analysis.after_repair(progress)?;
-        let clock = &repaired.startup(progress)?.outcome.map.clock;
-        let mut table = LossTable::default();
-        let add = &mut |loss: Loss| {
-            if loss.is_user_message() {
-                table.add(&loss, clock);
-            }
-        };
-        repaired
-            .losses(add, progress)?
-            .ok_or(WorkerError::NoRepair)?;
-        Ok(Self { repaired, table })
-    }
-
-    pub fn list(&mut self) -> LossList<'_> {
-        LossList {
-            source: LossSource {
-                analysis: &self.repaired,
-                has_only_user_messages: true,
-            },
-            table: &mut self.table,
+/// Lists the messages that `losses --user-messages` prints.
+pub(super) fn count_user_losses(
+    analysis: &Analysis,
+    progress: &mut dyn FnMut(Progress),
+) -> Result<LossTable, WorkerError> {
+    let clock = &analysis.startup(progress)?.outcome.map.clock;
+    let mut table = LossTable::default();
+    let add = &mut |loss: Loss| {
+        if loss.is_user_message() {
+            table.add(&loss, clock);
         }
-    }
+    };
+    analysis
+        .losses(add, progress)?
+        .ok_or(WorkerError::NoRepair)?;
+    Ok(table)
 }
 
 /// Reads the log again, for the rows that a table does not keep in memory.
@@ -102,6 +76,15 @@ impl<'s> LossList<'s> {
         let source = LossSource {
             analysis,
             has_only_user_messages: false,
+        };
+        Self { source, table }
+    }
+
+    /// Returns the list for a `table` from [`count_user_losses`].
+    pub fn of_users(analysis: &'s Analysis, table: &'s mut LossTable) -> Self {
+        let source = LossSource {
+            analysis,
+            has_only_user_messages: true,
         };
         Self { source, table }
     }

@@ -284,6 +284,10 @@ impl<H: WorkerHost> RequestHandler<H> {
                 options,
             } => Answer::Report(cluster_report(*comparison, &options)),
             Question::Figure { section, state } => Answer::Figure(figure(&section, &state)),
+            Question::RepairedStartup => {
+                let startup = self.send_repaired_outcome(&mut report_progress);
+                Answer::RepairedStartup(startup.map_err(|error| error.to_string()))
+            }
             store_question => {
                 let now = self.host.now_ms();
                 let session = self.current_store()?;
@@ -295,6 +299,20 @@ impl<H: WorkerHost> RequestHandler<H> {
         self.host
             .send_response(&Response::Answered { id, answer }, download);
         Ok(())
+    }
+
+    /// Sends the outcome of the startup after the advised repair, and returns what a picture of it
+    /// needs as well.
+    fn send_repaired_outcome(
+        &mut self,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Box<(Overview, LossMap)>, WorkerError> {
+        let host = Rc::clone(&self.host);
+        let repaired = self.current_store()?.repaired(progress)?;
+        let (outcome, losses) = (repaired.outcome()?, repaired.loss_table()?);
+        let send = &mut |chunk| host.send_response(&Response::Part(chunk), None);
+        OutcomeChunk::split(outcome, send);
+        Ok(Box::new((Overview::for_page(outcome), losses.map.clone())))
     }
 
     /// Compares the consumer offsets `ours` with those of the node in this worker's input.

@@ -2,7 +2,7 @@
 
 use super::browse::BrowseState;
 use super::error::WorkerError;
-use super::losses::{LossList, RemainingLosses};
+use super::losses::{LossList, count_user_losses};
 use super::verify::TrailingZerosCheckProgress;
 use crate::broker::salvage::{ExportSelection, ExportSummary};
 use crate::broker::{BrokerModel, RecoveryOptions, RecoveryResult};
@@ -49,8 +49,10 @@ pub struct StoreSession {
     /// Whether the losses have been counted in the entire log.
     pub is_counted: bool,
     pub lost: Result<LossTable, ReadError>,
-    /// What stays lost after the advised repair, once the page has asked.
-    remaining: Option<RemainingLosses>,
+    /// The lost user messages alone, once the page has asked.
+    user_losses: Option<LossTable>,
+    /// The store after the advised repair, once the page has asked.
+    repaired: Option<Box<Self>>,
     pub browse_state: BrowseState,
     pub cache: Cache,
     /// The progress of verifying preallocated file space that was assumed to be zeros. `None` if
@@ -80,7 +82,8 @@ impl StoreSession {
             after_reput: None,
             is_counted: false,
             lost: Ok(LossTable::default()),
-            remaining: None,
+            user_losses: None,
+            repaired: None,
             browse_state: BrowseState::default(),
         }
     }
@@ -121,7 +124,7 @@ impl StoreSession {
         self.browse_state = BrowseState::new(&outcome, self.analysis.options());
         self.outcome = Some(outcome);
         self.is_counted = false;
-        self.remaining = None;
+        self.repaired = None;
     }
 
     /// Stores the result of a recovery that another worker ran, so that this worker can answer
@@ -192,7 +195,7 @@ impl StoreSession {
         Ok(lost)
     }
 
-    fn loss_table(&self) -> Result<&LossTable, ReadError> {
+    pub fn loss_table(&self) -> Result<&LossTable, ReadError> {
         self.lost.as_ref().map_err(Clone::clone)
     }
 
@@ -298,10 +301,15 @@ impl StoreSession {
                 let list = table.map(|table| LossList::as_it_is(&self.analysis, table));
                 answer_about_losses(list, question, download, progress)?
             }
-            Question::AfterRepair(question) => {
-                let list = self.remaining_losses(progress);
-                answer_about_losses(list, *question, download, progress)?
-            }
+            Question::AfterRepair(question) => match *question {
+                Question::Losses { .. } | Question::LostTopics | Question::LossLines { .. } => {
+                    let name = self.analysis.store().name().to_owned();
+                    let list = self.remaining_losses(progress);
+                    let list = list.map_err(|error| ReadError::of_file(&name, error.to_string()));
+                    answer_about_losses(list, *question, download, progress)?
+                }
+                other => (self.repaired(progress)?).answer(other, now_ms, download, progress)?,
+            },
             Question::StepsOf { file } => {
                 Answer::StepsOf(file_rows::steps_affecting(self.outcome()?, &file))
             }
@@ -367,7 +375,7 @@ impl StoreSession {
         self.browse_state.answer(store, question)
     }
 
-    fn outcome(&self) -> Result<&Outcome, WorkerError> {
+    pub fn outcome(&self) -> Result<&Outcome, WorkerError> {
         self.outcome.as_ref().ok_or(WorkerError::NothingOpen)
     }
 
@@ -446,12 +454,13 @@ impl StoreSession {
         let evidence = self
             .analysis
             .evidence_for_output(options.with_names, progress)?;
-        if figures.is_empty() || !self.analysis.opened().has_all_bytes() {
+        if !self.analysis.opened().has_all_bytes() {
             return Ok(report::report_with_figures(evidence, options, figures));
         }
+        let outcomes = (evidence, self.analysis.repaired_startup(progress)?);
         let read = |request| self.analysis.log_window(self.loss_table()?, request);
         Ok(report::report_with_records(
-            evidence, options, figures, read,
+            outcomes, options, figures, read,
         )?)
     }
 
@@ -503,15 +512,33 @@ impl StoreSession {
         Ok(script)
     }
 
+    /// Returns the session of the store after the advised repair, and recovers that at first.
+    pub fn repaired(
+        &mut self,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<&mut Self, WorkerError> {
+        if let Some(known) = self.repaired.take() {
+            return Ok(self.repaired.insert(known));
+        }
+        let analysis = self.analysis.after_repair(progress)?;
+        let recovery = Rc::clone(analysis.startup(progress)?);
+        let mut session = Self::new(analysis.store().clone(), analysis, Cache::default());
+        session.set_own_recovery(&recovery, recovery.outcome.clone());
+        session.count_losses_skipping_unaffected_files(progress);
+        Ok(self.repaired.insert(Box::new(session)))
+    }
+
     fn remaining_losses(
         &mut self,
         progress: &mut dyn FnMut(Progress),
-    ) -> Result<LossList<'_>, ReadError> {
-        let remaining = match self.remaining.take() {
-            Some(remaining) => remaining,
-            None => RemainingLosses::count(&self.analysis, progress)?,
+    ) -> Result<LossList<'_>, WorkerError> {
+        let repaired = self.repaired(progress)?;
+        let table = match repaired.user_losses.take() {
+            Some(table) => table,
+            None => count_user_losses(&repaired.analysis, progress)?,
         };
-        Ok(self.remaining.insert(remaining).list())
+        let table = repaired.user_losses.insert(table);
+        Ok(LossList::of_users(&repaired.analysis, table))
     }
 
     /// Writes the selected messages as JSON Lines. They are read from the files as they were before

@@ -6,6 +6,8 @@ pub mod document;
 mod exports;
 #[cfg(unix)]
 mod opening;
+#[cfg(unix)]
+mod outcomes;
 mod redaction;
 #[cfg(unix)]
 mod script;

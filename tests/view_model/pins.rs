@@ -22,7 +22,7 @@ use storescope::view_model::diagram::pin::Pins;
 use storescope::view_model::diagram::svg::{Element, text_width};
 use storescope::view_model::diagram::tracks::{self, TrackOptions};
 use storescope::view_model::diagram::{Diagram, DiagramInput};
-use storescope::view_model::results::groups::consumer_groups_under_plans;
+use storescope::view_model::results::groups::{ConsumerState, consumer_groups_under_plans};
 use storescope::view_model::summary::{Summary, summary};
 use storescope::{Analysis, input};
 
@@ -33,7 +33,7 @@ fn summary_of(page: &Page<'_>) -> Summary {
     summary(&page.outcome, plans, &[], ENGLISH)
 }
 
-/// Draws Result and the Timeline as they are with the problem `selected`.
+/// Draws the tracks of a report and of the page, with the problem `selected`.
 fn pictures(
     page: &Page<'_>,
     summary: &Summary,
@@ -68,7 +68,8 @@ fn pinned(diagram: &Diagram) -> BTreeSet<usize> {
 fn lost_in<'c>(cells: impl Iterator<Item = &'c String>) -> u64 {
     let counts = cells.filter_map(|cell| {
         let cell = cell.trim_start_matches("at least ");
-        let count = (cell.strip_suffix(" lost")).or(cell.strip_suffix(" delivered altered"))?;
+        let mut endings = [" lost", " delivered altered", " uncertain"].into_iter();
+        let count = endings.find_map(|ending| cell.strip_suffix(ending))?;
         count.replace('\u{202f}', "").parse::<u64>().ok()
     });
     counts.sum()
@@ -175,15 +176,31 @@ pub fn problems_agree(analysis: &Analysis) -> Result<bool, String> {
         "the table has {lost} lost, and the headline {}",
         summary.lost
     );
+    let [_, tracks] = pictures(&page, &summary, None, 890.0);
+    let counts = elements(&tracks).filter_map(|it| it.attribute("data-lost"));
+    let drawn: u64 = counts.map(|count| count.parse::<u64>().unwrap()).sum();
+    let denies_loss = summary.headline.to_string().contains(" will be lost");
+    ensure!(!denies_loss || drawn == 0, "no loss, but {drawn} are drawn");
     if let Ok(offsets) = analysis.consumer_offsets(&mut drop) {
         for group in consumer_groups_under_plans(offsets, plans) {
-            let [missed, _] = group.missed();
+            let ([missed, _], name) = (group.missed(), &group.totals.group);
+            ensure!(missed <= Some(summary.lost), "{name} misses {missed:?}");
             ensure!(
-                missed <= Some(summary.lost),
-                "{} misses {missed:?}",
-                group.totals.group
+                missed <= Some(0) || group.state != ConsumerState::Resumes,
+                "{name} resumes normally, and misses {missed:?}"
             );
         }
+    }
+    if let Some(repaired) = analysis.repaired_startup(&mut drop).unwrap() {
+        let counts = [
+            repaired.outcome.losses,
+            Plan::best_local(plans).unwrap().expect.losses,
+        ];
+        let [drawn, planned] = counts.map(|losses| Some(losses?.lost_user_messages()));
+        ensure!(
+            drawn == planned,
+            "the repair loses {planned:?}, but its picture {drawn:?}"
+        );
     }
     check_redaction(&page, &summary, plans)?;
     Ok(!numbers.is_empty())

@@ -4,6 +4,7 @@
 //! holds the aliases of the module whose path it is named after.
 
 pub mod close_up;
+pub mod costs;
 pub(crate) mod lanes;
 pub(crate) mod log_bars;
 pub mod magnifier;
@@ -571,6 +572,7 @@ mod summary {
 }
 
 pub(crate) mod root {
+    pub use super::costs;
     use crate::view_model::Tone;
     pub use crate::view_model::{
         browse::byte_rows, browse::field_gaps as gaps, browse::file_rows, browse::list_names,

@@ -9,7 +9,7 @@ use crate::facts;
 use crate::language::{Language, Sentence, keys};
 use crate::model::result::advice::AdvisedAction;
 use crate::view_model::Tone;
-use crate::view_model::summary::{DescribedStep, Summary};
+use crate::view_model::summary::{DescribedStep, Invocation, Summary};
 use std::collections::BTreeSet;
 
 /// The advice for a group of replicas.
@@ -33,10 +33,20 @@ pub fn with_words<T>(
     language: Language,
     view: impl FnOnce(&ClusterWords<'_>) -> T,
 ) -> T {
+    with_commands_of(&invocation_for(comparison), comparison, language, view)
+}
+
+/// Like [`with_words`]. The commands name the nodes as `invocation` does.
+pub(crate) fn with_commands_of<T>(
+    invocation: &Invocation,
+    comparison: &ReplicaComparison,
+    language: Language,
+    view: impl FnOnce(&ClusterWords<'_>) -> T,
+) -> T {
     view(&ClusterWords {
         diagnosis: &ClusterDiagnosis::new(comparison),
         language,
-        invocation: &invocation_for(comparison),
+        invocation,
         is_repaired: false,
     })
 }

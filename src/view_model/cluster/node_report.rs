@@ -6,6 +6,7 @@ use crate::language::Language;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::problem::Remedy;
 use crate::view_model::Tone;
+use crate::view_model::results::startup_time::last_known_write;
 use crate::view_model::summary::{DescribedStep, Diagnosed, Invocation, ListedCause};
 
 /// `only_log` names the log of a broker that has no partitions. `redact` removes the user's names.
@@ -14,7 +15,12 @@ pub(crate) fn describe(
     only_log: &str,
     redact: fn(&Problem) -> Problem,
 ) -> NodeReport {
-    let mut report = NodeReport::default();
+    let (outcome, broker) = (diagnosed.outcome, &diagnosed.outcome.broker);
+    let mut report = NodeReport {
+        release: Some(format!("{} {}", broker.family, broker.release)),
+        last_write_ms: last_known_write(outcome, diagnosed.diagnosis.basis()),
+        ..NodeReport::default()
+    };
     for language in Language::ALL {
         let summary = diagnosed.summary(&[], language, &Invocation::default());
         let tag = || language.tag().to_owned();

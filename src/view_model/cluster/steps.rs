@@ -9,7 +9,9 @@ use crate::language::{Sentence, keys};
 use crate::model::Fact;
 use crate::model::effect::Cure;
 use crate::model::finding::FindingRole;
-use crate::view_model::summary::{DescribedStep, ShellCommand, step, steps_for_findings};
+use crate::view_model::summary::{
+    DescribedStep, OpenQuestion, OtherAnswer, ShellCommand, step, steps_for_findings,
+};
 use std::collections::{BTreeMap, BTreeSet};
 
 impl ClusterWords<'_> {
@@ -41,17 +43,25 @@ impl ClusterWords<'_> {
     }
 
     /// Returns what the steps assume, the most important first.
-    pub(super) fn questions(&self) -> Vec<DescribedStep> {
+    pub(super) fn questions(&self) -> Vec<OpenQuestion> {
         let absent = self.indexes_where(|problem| problem.cause == ClusterCause::Absent);
         let resends = self.diagnosis.comparison.resend_from_ms.is_some()
             && !self.diagnosis.needs(Need::Obstacle);
         let questions = [
-            (keys::QUESTION_NODES_RETURN, !absent.is_empty(), absent),
-            (keys::QUESTION_HOSTS_DOWN, resends, Vec::new()),
+            (!absent.is_empty()).then_some((
+                keys::QUESTION_NODES_RETURN,
+                keys::ASK_NODES_RETURN,
+                absent,
+            )),
+            resends.then_some((keys::QUESTION_HOSTS_DOWN, keys::ASK_HOSTS_DOWN, Vec::new())),
         ];
-        let open = questions.into_iter().filter(|(_, is_open, _)| *is_open);
-        open.map(|(key, _, problems)| step(self.sentence(key, facts! {}), problems, []))
-            .collect()
+        let word = |(text, ask, problems)| OpenQuestion {
+            text: step(self.sentence(text, facts! {}), problems, []),
+            ask: self.sentence(ask, facts! {}),
+            assumes_yes: true,
+            other_answer: OtherAnswer::Amends,
+        };
+        questions.into_iter().flatten().map(word).collect()
     }
 
     fn indexes_where(&self, test: impl Fn(&ClusterProblem<'_>) -> bool) -> Vec<usize> {

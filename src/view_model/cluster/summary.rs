@@ -1,7 +1,7 @@
 //! The diagnosis of a cluster in the structure of every answer.
 
+use super::advice::with_commands_of;
 use super::words::ClusterWords;
-use crate::advice::ClusterDiagnosis;
 use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
 use crate::contents::replicas::{ReplicaComparison, ReplicaFix};
 use crate::facts;
@@ -22,13 +22,7 @@ pub fn cluster_summary(
     language: Language,
     invocation: &Invocation,
 ) -> Summary {
-    let words = ClusterWords {
-        diagnosis: &ClusterDiagnosis::new(comparison),
-        language,
-        invocation,
-        is_repaired: false,
-    };
-    words.summary()
+    with_commands_of(invocation, comparison, language, |words| words.summary())
 }
 
 impl ClusterWords<'_> {
@@ -56,6 +50,7 @@ impl ClusterWords<'_> {
             causes: causes.collect(),
             questions: self.questions(),
             steps,
+            steps_without_copy: Vec::new(),
             notes: self.notes(),
         };
         answer.into_summary(self.language)

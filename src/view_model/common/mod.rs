@@ -10,9 +10,11 @@
 //! | [`scale`] | Converts between log offsets and pixels. |
 //! | [`scroll`] | Virtual scrolling of long tables. |
 //! | [`steps`] | The text, colour and grouping of recovery steps. |
+//! | [`store_state`] | On disk, after a startup, and after the repair. |
 
 pub mod broker_terms;
 pub mod glossary;
 pub mod scale;
 pub mod scroll;
 pub mod steps;
+pub mod store_state;

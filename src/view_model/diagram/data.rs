@@ -186,6 +186,21 @@ impl DiagramData {
         }
     }
 
+    /// Puts the rows into the order of `other`, so that two pictures can be compared row by row.
+    pub fn ordered_like(mut self, other: &Self) -> Self {
+        let names = other.members().map(|member| member.name.as_str());
+        let ranks: BTreeMap<&str, usize> = names.zip(0..).collect();
+        let rank = |member: &TopicOrPartition| ranks.get(member.name.as_str()).copied();
+        let mut members = std::mem::take(&mut self.user);
+        members.append(&mut self.internal);
+        members.sort_by_cached_key(|member| rank(member).unwrap_or(usize::MAX));
+        (self.user, self.internal) = members.into_iter().partition(|member| match rank(member) {
+            Some(rank) => rank < other.user.len(),
+            None => !is_internal_topic(&member.name),
+        });
+        self
+    }
+
     /// Returns where the lost messages and the damage are.
     pub fn losses(&self) -> &LossMap {
         &self.losses

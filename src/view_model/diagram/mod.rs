@@ -57,6 +57,28 @@ impl Diagram {
         Paint::ALL.into_iter().filter(is_used).collect()
     }
 
+    /// Puts two diagrams of one width one above the other, each below its heading.
+    pub(crate) fn stacked(parts: [(&str, Self); 2]) -> Self {
+        const HEADING: f64 = 30.0;
+        let [(_, first), _] = &parts;
+        let mut all = Self {
+            width: first.width,
+            height: 0.0,
+            label: first.label.clone(),
+            elements: Vec::new(),
+        };
+        for (heading, part) in parts {
+            let top = all.height + HEADING;
+            all.elements.extend([
+                svg::text("title", 0.0, top - 10.0, heading),
+                svg::group("outcome", part.elements)
+                    .with_attribute("transform", format_args!("translate(0 {top})")),
+            ]);
+            all.height = top + part.height;
+        }
+        all
+    }
+
     /// Draws the legend below the diagram, for a picture that leaves the page.
     pub(crate) fn with_legend(self, language: Language) -> Self {
         self.with_legend_of(|paint| language.text(paint.legend_text_key()))

@@ -53,6 +53,19 @@ impl Site {
 }
 
 impl Pin {
+    /// Returns the pins for a picture of the repaired store. They show where the problems were.
+    pub fn after_repair(pins: &[Self]) -> Vec<Self> {
+        let in_logs = pins.iter().filter(|pin| {
+            let mut sites = pin.sites.iter();
+            sites.any(|site| matches!(site.kind, SiteKind::Offset(_)))
+        });
+        let former = |pin: &Self| Self {
+            tone: Tone::Trusted,
+            ..pin.clone()
+        };
+        in_logs.map(former).collect()
+    }
+
     /// Returns the first log that the problem is in, if the tracks can show it.
     pub fn log(&self, input: &DiagramInput<'_>) -> Option<&str> {
         let mut logs = self.sites.iter().filter_map(|site| site.log.as_deref());
@@ -87,6 +100,11 @@ impl<'p> Pins<'p> {
         let in_bytes = self.all.iter().filter(|pin| pin.window(input).is_some());
         let mut pins = self.selection().into_iter().chain(in_bytes).chain(self.all);
         pins.find_map(|pin| pin.log(input))
+    }
+
+    /// Returns true if absent files may explain the messages that count as lost.
+    pub(super) fn has_uncertain_losses(self) -> bool {
+        self.all.iter().any(|pin| pin.tone == Tone::Unread)
     }
 
     /// Yields every site with its pin.

@@ -9,13 +9,14 @@ use super::svg::{Element, VerticalExtent, group, text, text_ending_at, text_widt
 use crate::advice::ClusterDiagnosis;
 use crate::advice::replicas::{ClusterCause, ClusterProblem};
 use crate::contents::loss_map::LossClass;
-use crate::contents::replicas::{ComparedLog, ReplicaComparison};
+use crate::contents::replicas::{ComparedLog, CopiedRange, ReplicaComparison};
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Language, keys, numbers};
 use crate::model::result::advice::AdvisedAction;
 use crate::view_model::Tone;
 use crate::view_model::common::scale::Scale;
+use crate::view_model::common::store_state::StoreState;
 use crate::view_model::compare::replicas::state_of_copy;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -29,14 +30,47 @@ const COUNT_WIDTH: f64 = 56.0;
 
 const PRESENT: Paint = Paint::Verified;
 const COPIED: Paint = Paint::Rebuilt;
+const MISSING: Paint = Paint::NotReached;
 const TRUNCATED: Paint = Paint::Loss(LossClass::Truncated);
 const FORKED: Paint = Paint::Loss(LossClass::Unreachable);
 const NOWHERE: Paint = Paint::Loss(LossClass::Destroyed);
 
-/// Draws the logs that lose the most, or else the first ones, with a legend and the problems' pins.
+/// Draws the copies after a startup, and below them after the repair if one is advised.
 pub fn draw(comparison: &ReplicaComparison, language: Language, width: f64) -> Diagram {
+    let diagnosis = ClusterDiagnosis::new(comparison);
+    let draw = |state| draw_logs(&diagnosis, state, language, width);
+    let diagram = if diagnosis.action() == AdvisedAction::Repair {
+        let states = [StoreState::Started, StoreState::Repaired];
+        Diagram::stacked(states.map(|state| (language.text(state.title()), draw(state))))
+    } else {
+        draw(StoreState::Started)
+    };
+    with_legend(diagram, &diagnosis, language)
+}
+
+/// Draws the copies in one state. All states have the same axes.
+pub fn draw_state(
+    comparison: &ReplicaComparison,
+    state: StoreState,
+    language: Language,
+    width: f64,
+) -> Diagram {
+    let diagnosis = ClusterDiagnosis::new(comparison);
+    let diagram = draw_logs(&diagnosis, state, language, width);
+    with_legend(diagram, &diagnosis, language)
+}
+
+/// Draws the logs that lose the most, or else the first ones, with the problems' pins.
+fn draw_logs(
+    diagnosis: &ClusterDiagnosis<'_>,
+    state: StoreState,
+    language: Language,
+    width: f64,
+) -> Diagram {
+    let comparison = diagnosis.comparison;
     let mut picture = Picture {
-        diagnosis: ClusterDiagnosis::new(comparison),
+        diagnosis,
+        state,
         pinned: BTreeSet::new(),
         language,
         width,
@@ -65,7 +99,8 @@ pub fn draw(comparison: &ReplicaComparison, language: Language, width: f64) -> D
         .filter_map(|log| picture.draw_log(log))
         .collect();
     if let n @ 1.. = differing.saturating_sub(MAX_LOGS) {
-        let facts = facts! { n = n, risk = describe_risk(logs, language).unwrap_or_default() };
+        let risk = describe_risk(logs, language).filter(|_| state != StoreState::Repaired);
+        let facts = facts! { n = n, risk = risk.unwrap_or_default() };
         let more = language.plain(keys::CLUSTER_PICTURE_MORE, &facts);
         elements.push(text(
             "count",
@@ -74,17 +109,19 @@ pub fn draw(comparison: &ReplicaComparison, language: Language, width: f64) -> D
             more,
         ));
     }
-    let diagram = Diagram {
+    Diagram {
         width,
         height: picture.y,
         label: language.text(keys::DIAGRAM_REPLICAS).to_owned(),
         elements,
-    };
+    }
+}
+
+fn with_legend(diagram: Diagram, diagnosis: &ClusterDiagnosis<'_>, language: Language) -> Diagram {
     diagram.with_legend_of(|paint| {
         language.text(match paint {
-            COPIED if picture.diagnosis.action() == AdvisedAction::Start => {
-                keys::CLUSTER_LEGEND_FETCHED
-            }
+            COPIED if diagnosis.action() == AdvisedAction::Start => keys::CLUSTER_LEGEND_FETCHED,
+            MISSING => keys::CLUSTER_LEGEND_MISSING,
             COPIED => keys::CLUSTER_LEGEND_COPIED,
             TRUNCATED => keys::CLUSTER_LEGEND_TRUNCATED,
             FORKED => keys::CLUSTER_LEGEND_FORKED,
@@ -117,7 +154,8 @@ fn describe_risk<'l>(
 }
 
 struct Picture<'p> {
-    diagnosis: ClusterDiagnosis<'p>,
+    diagnosis: &'p ClusterDiagnosis<'p>,
+    state: StoreState,
     /// The numbers of the problems that have their pin.
     pinned: BTreeSet<usize>,
     language: Language,
@@ -168,11 +206,39 @@ impl Picture<'_> {
                 .filter_map(|range| range.within(from, end))
                 .collect();
             let row = RowGeometry { left, scale, band };
-            elements.extend(self.draw_copy(log, *node, &visible, &row));
+            let shown: Vec<_> = visible
+                .iter()
+                .map(|range| PaintedRange {
+                    paint: self.paint_in_state(log, *node, range.paint),
+                    ..*range
+                })
+                .collect();
+            elements.extend(self.draw_copy(log, *node, &shown, &row));
             elements.extend(self.draw_pins(log, &visible, &row));
         }
         self.y += 6.0;
         Some(group("replica-log", elements).with_attribute("data-row", &log.name))
+    }
+
+    /// Returns true if the picture shows a copy after the repair has made it equal to the others.
+    fn is_repaired(&self, log: &ComparedLog, node: usize) -> bool {
+        self.state == StoreState::Repaired
+            && log.repair.refusal.is_none()
+            && !log.repair.unequal.contains(&node)
+    }
+
+    /// Returns how the state shows a part of a copy, which has the paint of what happens to it.
+    fn paint_in_state(&self, log: &ComparedLog, node: usize, paint: Paint) -> Paint {
+        let (repair, is_repaired) = (&log.repair, self.is_repaired(log, node));
+        let is_fetched =
+            self.state == StoreState::Started && self.diagnosis.action() == AdvisedAction::Start;
+        let is_kept = is_repaired && repair.after_hole == 0 && !repair.fetching.contains(&node);
+        match paint {
+            COPIED if !is_repaired && !is_fetched => MISSING,
+            TRUNCATED if is_kept || self.state == StoreState::OnDisk => PRESENT,
+            FORKED if is_repaired && repair.loses_fork.contains(&node) => COPIED,
+            paint => paint,
+        }
     }
 
     /// Returns the parts of a copy. Of forked metadata logs, the one that the steps keep is intact.
@@ -211,6 +277,9 @@ impl Picture<'_> {
             text("tick", left, baseline, first),
             text_ending_at("tick", left + width, baseline, last),
         ];
+        if self.state == StoreState::Repaired && log.repair.refusal.is_none() {
+            return elements;
+        }
         if let Some(risk) =
             describe_risk([log], self.language).filter(|risk| text_width(risk) < room)
         {
@@ -249,8 +318,10 @@ impl Picture<'_> {
         }
         for range in ranges.iter().filter(|range| range.paint == COPIED) {
             let mut copies = log.repair.copies.iter();
-            let copied = copies
-                .find(|copied| copied.node == node && copied.offsets.contains(&range.from))?;
+            let is_own = |it: &&CopiedRange| it.node == node && it.offsets.contains(&range.from);
+            let Some(copied) = copies.find(is_own) else {
+                continue;
+            };
             let facts = facts! { node = &nodes.get(copied.source)?.name };
             let label = self.language.plain(keys::CLUSTER_PICTURE_FROM, &facts);
             let (x, width) = row.x_and_width(range);
@@ -258,7 +329,7 @@ impl Picture<'_> {
                 parts.push(text("on-bar on-rebuilt", x + RADIUS / 2.0, baseline, label));
             }
         }
-        let key = if copy.missing > 0 {
+        let key = if copy.missing > 0 && !self.is_repaired(log, node) {
             let count = numbers::grouped(long_of(copy.missing));
             parts.push(text_ending_at("", self.width, baseline, count));
             keys::DIAGRAM_COPY_LACKS
@@ -290,7 +361,9 @@ impl Picture<'_> {
                 places.find(|x| taken.iter().all(|other| (x - other).abs() > 2.0 * RADIUS))
                 && self.pinned.insert(number)
             {
-                let tone = if problem.is_serious() {
+                let tone = if self.state == StoreState::Repaired {
+                    Tone::Trusted
+                } else if problem.is_serious() {
                     Tone::Lost
                 } else {
                     Tone::Warn

@@ -4,7 +4,7 @@
 use super::data::{DiagramData, TopicOrPartition};
 use super::log_row::{LabelledRange, PaintedRange, RowGeometry, loss_ranges};
 use super::paint::Paint;
-use super::pin::{Site, SiteKind};
+use super::pin::{Pins, Site, SiteKind};
 use super::svg::{
     Element, VerticalExtent, group, path, shorten_to_width, text, text_ending_at, text_width,
 };
@@ -27,10 +27,15 @@ const MAX_EXPANDED_ROWS: usize = 400;
 /// Draws the heading of the column of lost messages, which ends at `right`.
 pub(super) fn lost_column_heading(
     input: &DiagramInput<'_>,
+    pins: Pins<'_>,
     right: f64,
     band: VerticalExtent,
 ) -> Element {
-    let heading = input.language.text(keys::DIAGRAM_LOST);
+    let heading = input.language.text(if pins.has_uncertain_losses() {
+        keys::DIAGRAM_UNCERTAIN
+    } else {
+        keys::DIAGRAM_LOST
+    });
     text_ending_at("count", right, band.baseline(), heading)
 }
 
@@ -170,7 +175,17 @@ impl<'d> DiagramRow<'d> {
     }
 
     /// Draws the number of lost user messages, ending at `x`.
-    pub fn lost_count_label(&self, x: f64, band: VerticalExtent) -> Option<Element> {
+    pub fn lost_count_label(
+        &self,
+        pins: Pins<'_>,
+        x: f64,
+        band: VerticalExtent,
+    ) -> Option<Element> {
+        let (class, attribute) = if pins.has_uncertain_losses() {
+            ("uncertain-count", "data-uncertain")
+        } else {
+            ("lost-count", "data-lost")
+        };
         let lost = self
             .members
             .iter()
@@ -178,8 +193,7 @@ impl<'d> DiagramRow<'d> {
             .fold(0, u64::saturating_add);
         let count = || numbers::grouped(long_of(lost));
         (lost > 0).then(|| {
-            text_ending_at("lost-count", x, band.baseline(), count())
-                .with_attribute("data-lost", lost)
+            text_ending_at(class, x, band.baseline(), count()).with_attribute(attribute, lost)
         })
     }
 

@@ -14,14 +14,15 @@ use crate::model::Location;
 use crate::model::lab_action::SimulatedWriteOrFault;
 use crate::model::replay::trace::StoreSnapshotPoint;
 use crate::store::StorePath;
+pub use crate::view_model::common::store_state::StoreState;
 use crate::view_model::compare::designs::FaultScenario;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 use std::collections::BTreeMap;
 
 /// A view of a recovered store.
 ///
-/// A link without a view opens [`View::Recovery`], so that links made with earlier storescope
-/// releases keep their meaning. A store that the user has just opened starts in [`View::Result`].
+/// [`View::Result`] and [`View::Recovery`] are the Recovery screen with its two tabs: what to do,
+/// and what the broker does. A link without a view opens the second, as in every release.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum View {
     #[default]
@@ -159,6 +160,7 @@ pub struct Route {
     /// The chosen node of a cluster, unless that is a folder of the input.
     pub node: Option<String>,
     pub view: View,
+    pub state: StoreState,
     /// The selected step. `None` shows the final state, and explains the decisive step.
     pub step: Option<u32>,
     /// For a step that scans many messages, the log offset up to which the scan is shown. `None`
@@ -251,6 +253,16 @@ impl Route {
         }
     }
 
+    /// Returns the route to another state, with the same zoom and selection.
+    pub fn in_state(&self, state: StoreState) -> Self {
+        Self {
+            state,
+            step: None,
+            inside: None,
+            ..self.clone()
+        }
+    }
+
     /// Returns the route that shows a location in `view`.
     pub fn at(&self, view: View, place: Location) -> Self {
         Self {
@@ -262,6 +274,7 @@ impl Route {
     /// Returns the route that shows a step of the recovery.
     pub fn at_step(&self, step: u32) -> Self {
         Self {
+            state: self.state.with_steps(),
             step: Some(step),
             inside: None,
             place: None,
@@ -273,6 +286,7 @@ impl Route {
     pub fn at_partition(&self, name: String) -> Self {
         Self {
             partition: Some(name),
+            state: self.state,
             step: None,
             zoom: None,
             range: None,
@@ -297,11 +311,13 @@ impl Route {
         match navigation {
             Navigation::To(route) => return *route,
             Navigation::Step(step) => {
+                next.state = self.state.with_steps();
                 next.step = Some(step);
                 next.inside = None;
                 next.place = None;
             }
             Navigation::Inside(step, log_offset) => {
+                next.state = self.state.with_steps();
                 next.step = Some(step);
                 next.inside = Some(log_offset);
                 next.place = None;
@@ -379,6 +395,10 @@ impl Route {
             ACTIONS => options.actions = serde_json::from_str(value).unwrap_or_default(),
             UNDONE => self.undone = serde_json::from_str(value).unwrap_or_default(),
             VIEW => self.view = View::from_id(value).unwrap_or_default(),
+            STATE => {
+                let state = StoreState::ALL.into_iter().find(|it| it.id() == value);
+                self.state = state.unwrap_or_default();
+            }
             STEP => self.step = value.parse().ok(),
             INSIDE => self.inside = value.parse().ok(),
             PARTITION => self.partition = Some(value.to_owned()),
@@ -408,6 +428,9 @@ impl Route {
         fragment.add_list(UNDONE, &self.undone);
         if self.view != View::default() {
             fragment.add(VIEW, self.view.id());
+        }
+        if self.state != StoreState::default() {
+            fragment.add(STATE, self.state.id());
         }
         fragment.add_optional(STEP, self.step);
         fragment.add_optional(INSIDE, self.inside);
@@ -504,6 +527,7 @@ const EDITS: &str = "edits";
 const ACTIONS: &str = "lab";
 const UNDONE: &str = "undone";
 const VIEW: &str = "view";
+const STATE: &str = "state";
 const STEP: &str = "step";
 const INSIDE: &str = "inside";
 const PARTITION: &str = "partition";
@@ -663,6 +687,9 @@ mod tests {
                             ..RecoveryOptions::default()
                         },
                         view,
+                        state: chosen
+                            .as_ref()
+                            .map_or(StoreState::OnDisk, |_| StoreState::Repaired),
                         step: chosen.as_ref().map(|_| 31),
                         inside: chosen.as_ref().map(|_| 1 << 60),
                         zoom: chosen.as_ref().map(|_| (-1, i64::MAX)),

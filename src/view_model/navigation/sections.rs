@@ -1,4 +1,4 @@
-//! The five sections of the page, and the views in each.
+//! The four sections of the page, and the views in each.
 
 use super::route::View;
 use crate::language::keys;
@@ -6,9 +6,9 @@ use crate::language::keys;
 /// A top-level section of the page, which groups related views.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PageSection {
-    /// What to do, why, and what it costs.
+    /// Recovery: what the broker does, what that costs, and what to do.
     Result,
-    /// What the broker does, step by step.
+    /// A released name for the same section.
     Timeline,
     /// What is in the files.
     Browse,
@@ -22,7 +22,7 @@ impl View {
     /// Returns the screen on which the view is shown. Each view keeps its own links and filter.
     pub fn screen(self) -> Self {
         match self {
-            Self::Check => Self::Result,
+            Self::Recovery | Self::Check => Self::Result,
             Self::Losses => Self::Messages,
             Self::Index => Self::Queues,
             Self::Bytes => Self::Files,
@@ -32,13 +32,7 @@ impl View {
 }
 
 impl PageSection {
-    pub const ALL: [Self; 5] = [
-        Self::Result,
-        Self::Timeline,
-        Self::Browse,
-        Self::Consumers,
-        Self::Lab,
-    ];
+    pub const ALL: [Self; 4] = [Self::Result, Self::Browse, Self::Consumers, Self::Lab];
 
     /// Returns the section that contains a view. Returns `None` for the report and for the
     /// comparison of versions, which opens from the version picker.
@@ -51,8 +45,9 @@ impl PageSection {
     /// Returns the views in the order of their tabs. The views of one screen share a tab.
     pub fn views(self) -> &'static [View] {
         match self {
-            Self::Result => &[View::Result, View::Plans, View::Check],
-            Self::Timeline => &[View::Recovery],
+            Self::Result | Self::Timeline => {
+                &[View::Result, View::Recovery, View::Plans, View::Check]
+            }
             Self::Browse => &[
                 View::Files,
                 View::Partitions,
@@ -70,8 +65,7 @@ impl PageSection {
     /// Returns the key of the title.
     pub fn title(self) -> &'static str {
         match self {
-            Self::Result => keys::SECTION_RESULT,
-            Self::Timeline => keys::NAV_RECOVERY,
+            Self::Result | Self::Timeline => keys::SECTION_RESULT,
             Self::Browse => keys::SECTION_BROWSE,
             Self::Consumers => keys::NAV_POSITIONS,
             Self::Lab => keys::SECTION_LAB,
@@ -81,8 +75,7 @@ impl PageSection {
     /// Returns the section's ID in the page's markup.
     pub fn id(self) -> &'static str {
         match self {
-            Self::Result => "result",
-            Self::Timeline => "timeline",
+            Self::Result | Self::Timeline => "recovery",
             Self::Browse => "browse",
             Self::Consumers => "consumers",
             Self::Lab => "lab",

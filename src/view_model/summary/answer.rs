@@ -1,6 +1,6 @@
 //! The structure of every answer, for one store and for a cluster. It says each sentence once.
 
-use super::{DescribedStep, ListedCause, Summary, join_sentences};
+use super::{DescribedStep, ListedCause, Summary, join_sentences, step};
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
 use crate::model::result::advice::AdvisedAction;
@@ -15,9 +15,55 @@ pub(crate) struct Answer {
     pub headline: Sentence,
     pub causes: Vec<ListedCause>,
     /// The most important comes first, and is the one that is asked.
-    pub questions: Vec<DescribedStep>,
+    pub questions: Vec<OpenQuestion>,
     pub steps: Vec<DescribedStep>,
+    /// What to do without the copy on which the steps rely.
+    pub steps_without_copy: Vec<DescribedStep>,
     pub notes: Vec<Sentence>,
+}
+
+/// A premise of the steps that only the operator can settle.
+pub(crate) struct OpenQuestion {
+    /// One sentence with the assumption, and then what to do otherwise.
+    pub text: DescribedStep,
+    /// The premise as a question for yes or no.
+    pub ask: Sentence,
+    pub assumes_yes: bool,
+    pub other_answer: OtherAnswer,
+}
+
+/// What becomes of the steps if an assumption is wrong.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum OtherAnswer {
+    Replaces,
+    Amends,
+    /// The steps without a copy apply.
+    LacksCopy,
+}
+
+/// The question of an answer, for a view that can show the steps for either reply.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Choice {
+    pub question: Sentence,
+    /// The reply that [`Summary::steps`] assume.
+    pub assumes_yes: bool,
+    pub other_steps: Vec<DescribedStep>,
+}
+
+impl OpenQuestion {
+    fn choice(&self, steps: &[DescribedStep], without_copy: &[DescribedStep]) -> Choice {
+        let (_, otherwise) = self.text.sentence.clone().split_first_sentence();
+        let otherwise = step(otherwise, Vec::new(), self.text.commands.clone());
+        Choice {
+            question: self.ask.clone(),
+            assumes_yes: self.assumes_yes,
+            other_steps: match self.other_answer {
+                OtherAnswer::LacksCopy if !without_copy.is_empty() => without_copy.to_vec(),
+                OtherAnswer::LacksCopy | OtherAnswer::Replaces => vec![otherwise],
+                OtherAnswer::Amends => [&[otherwise], steps].concat(),
+            },
+        }
+    }
 }
 
 impl Answer {
@@ -32,11 +78,14 @@ impl Answer {
             said.only_new(own.clone());
             cause.sentence = own.then(said.only_new(rest));
         }
-        let question = self.questions.first().map(|first| first.in_prose.clone());
+        let asked = self.questions.first();
+        let question = asked.map(|first| first.text.in_prose.clone());
+        said.only_new(question.clone().unwrap_or_default());
         let further = self.questions.iter().skip(1);
-        let further = further.map(|other| other.in_prose.clone().split_first_sentence().1);
+        let further = further.map(|other| other.text.in_prose.clone().split_first_sentence().1);
         let exceptions: Vec<_> = self.steps.iter().map(|it| it.otherwise.clone()).collect();
         let steps = said.only_new_steps(self.steps);
+        let steps_without_copy = Said::default().only_new_steps(self.steps_without_copy);
         let notes = further.chain(exceptions).chain(self.notes);
         let notes = notes.map(|note| said.only_new(note));
         Summary {
@@ -45,16 +94,17 @@ impl Answer {
             headline: self.headline,
             lead: "",
             branches: question,
+            choice: asked.map(|first| first.choice(&steps, &steps_without_copy)),
             cause: join_causes(&self.causes, language),
             causes: self.causes,
             pins: Vec::new(),
             other_costs: None,
             further_costs: None,
             conditions: notes.filter(|note| !note.is_empty()).collect(),
-            questions: self.questions,
+            questions: self.questions.into_iter().map(|it| it.text).collect(),
             fix: join_sentences(steps.iter().map(|step| step.in_prose.clone())),
             steps,
-            steps_without_copy: Vec::new(),
+            steps_without_copy,
             is_fix_export: false,
             options: Vec::new(),
             lost: 0,
@@ -68,18 +118,18 @@ impl Answer {
 
 /// The sentences that an answer already has.
 #[derive(Default)]
-pub(super) struct Said(BTreeSet<String>);
+struct Said(BTreeSet<String>);
 
 impl Said {
     /// Returns the sentences of `text` that have not been said, and remembers them.
-    pub fn only_new(&mut self, text: Sentence) -> Sentence {
+    fn only_new(&mut self, text: Sentence) -> Sentence {
         let sentences = text.sentences();
         let new = sentences.filter(|sentence| self.0.insert(sentence.to_string().trim().into()));
         new.fold(Sentence::default(), Sentence::then)
     }
 
     /// Joins the steps that give the same order, and gives each reason once.
-    pub fn only_new_steps(&mut self, steps: Vec<DescribedStep>) -> Vec<DescribedStep> {
+    fn only_new_steps(&mut self, steps: Vec<DescribedStep>) -> Vec<DescribedStep> {
         let mut kept: Vec<DescribedStep> = Vec::new();
         for step in steps {
             let (order, reason) = step.sentence.clone().split_first_sentence();

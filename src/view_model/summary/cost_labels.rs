@@ -17,7 +17,8 @@ pub struct CostLabels {
     /// One line for each harm.
     pub as_it_is: Vec<String>,
     pub after_steps: Vec<String>,
-    /// `Lost` if starting as it is loses messages or stops a service, and otherwise `Warn`.
+    /// `Lost` if starting as it is loses messages or stops a service, `Unread` if absent files
+    /// decide that, and otherwise `Warn`.
     pub tone: Tone,
 }
 
@@ -42,6 +43,16 @@ pub(super) fn cost_labels(context: &SummaryContext<'_>, problems: &[&Problem]) -
         }
     }
     labels
+}
+
+/// Returns the costs of `count` messages that absent files may explain.
+pub(super) fn uncertain_costs(context: &SummaryContext<'_>, count: u64) -> CostLabels {
+    let label = context.count_sentence(keys::HARM_UNCERTAIN, count);
+    CostLabels {
+        as_it_is: vec![label.to_string()],
+        after_steps: vec![context.text(keys::HARM_UNKNOWN).to_string()],
+        tone: Tone::Unread,
+    }
 }
 
 /// Returns the costs of the problems that call for no step, such as the redeliveries of any crash.

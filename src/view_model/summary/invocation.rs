@@ -7,6 +7,7 @@ use std::fmt;
 
 /// The option with which a command answers for the store after its repair.
 pub(super) const AFTER_REPAIR: &str = "--after-repair";
+pub(super) const AS_ONLY_COPY: &str = "--replicas 1";
 /// Stands for the other nodes in a command.
 const OTHER_NODES: &str = "HOST:PATH...";
 /// The options of one node that also hold for the others.

@@ -15,6 +15,7 @@ pub mod happened;
 mod headline;
 mod incident;
 mod invocation;
+mod known;
 mod names;
 mod options;
 mod past;
@@ -26,7 +27,8 @@ mod step;
 mod steps;
 mod warnings;
 
-pub(crate) use answer::Answer;
+pub use answer::Choice;
+pub(crate) use answer::{Answer, OpenQuestion, OtherAnswer};
 pub use basis::{role_label, stated_premises};
 pub use conditions::plan_conditions;
 pub use consequence::consequence;
@@ -45,10 +47,11 @@ use super::diagram::pin::Pin;
 use crate::advice::{AdvisedStep, Diagnosis, Ledger, Problem};
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
+use crate::model::effect::Cure;
 use crate::model::result::advice::{AdvisedAction, StatedStep};
 use crate::model::result::losses::LossCount;
 use crate::model::result::plan::Plan;
-use crate::model::{Facts, Finding, Outcome, ids};
+use crate::model::{Fact, Facts, Finding, Outcome, ids};
 
 /// The localized result of an assessment, in the order in which it is shown.
 #[derive(Clone, Debug, PartialEq)]
@@ -64,6 +67,8 @@ pub struct Summary {
     pub lead: &'static str,
     /// The [`Self::question`] for a text without commands.
     pub branches: Option<Sentence>,
+    /// The [`Self::question`] for a view with buttons.
+    pub choice: Option<Choice>,
     /// What is wrong, in which file and at which offset, and what that costs. The downtime is last.
     pub causes: Vec<ListedCause>,
     /// Where a picture shows each of the causes.
@@ -158,9 +163,7 @@ impl Summary {
 
     /// Returns the numbers of the causes that a step is for.
     pub fn numbers_of(&self, step: &DescribedStep) -> Vec<usize> {
-        let is_own = |it: &ListedCause| it.problems.iter().any(|it| step.problems.contains(it));
-        let own = (1..).zip(&self.causes).filter(|(_, cause)| is_own(cause));
-        own.map(|(number, _)| number).collect()
+        problems::numbers_of(&self.causes, &step.problems)
     }
 
     /// Returns the steps' commands for the broker's own tools. [`Self::fix`] names storescope's.
@@ -246,7 +249,7 @@ impl Diagnosed<'_> {
         let (tone, headline) = headline::headline(&context);
         let diagnosis = self.diagnosis;
         let causes = problems::listed_causes(&context);
-        let [steps, without_copy] = [diagnosis.steps(), diagnosis.steps_without_copy()]
+        let [steps, steps_without_copy] = [diagnosis.steps(), diagnosis.steps_without_copy()]
             .map(|steps| steps::describe_steps(&context, &causes, steps));
         let options = options::plan_comparison_rows(&context);
         let lead = headline::lead(&context, &headline);
@@ -263,6 +266,7 @@ impl Diagnosed<'_> {
             causes,
             questions: questions::describe_questions(&context),
             steps,
+            steps_without_copy,
             notes: conditions::advice_conditions(&context),
         };
         let summary = answer.into_summary(language);
@@ -271,7 +275,6 @@ impl Diagnosed<'_> {
             pins: problems::pins(&context, &summary.causes),
             other_costs: cost_labels::other_costs(&context),
             further_costs: further_costs::describe(&context),
-            steps_without_copy: answer::Said::default().only_new_steps(without_copy),
             is_fix_export: diagnosis.exportable_messages().is_some(),
             lost: context.lost_user_message_count(),
             is_lower_bound: context.is_lower_bound(),
@@ -281,6 +284,12 @@ impl Diagnosed<'_> {
             basis: basis::basis_line(&context),
             ..summary
         }
+    }
+
+    /// Returns true if the steps for either answer to the question repair the store.
+    pub fn advises_repair(self) -> bool {
+        let steps = [self.diagnosis.steps(), self.diagnosis.steps_without_copy()];
+        steps.into_iter().flatten().any(|it| it.repair().is_some())
     }
 
     /// Returns each problem with the indexes of its `findings`, and with its cause and cost in
@@ -473,6 +482,23 @@ impl<'r> SummaryContext<'r> {
         let ledger = self.diagnosis.as_it_is().map(|ledger| ledger.total.lost());
         let counted = self.losses.permanently_lost_user_messages();
         ledger.unwrap_or(0).max(counted)
+    }
+
+    /// Counts the lost messages if they are merely in no queue, and absent files could explain
+    /// all of them.
+    fn uncertain_message_count(&self) -> Option<u64> {
+        let lost = self.lost_user_message_count();
+        let explains = |limit: &Finding| {
+            let counted = limit.facts.get("n").and_then(Fact::as_number);
+            limit.has_cure(Cure::ProvideFiles)
+                && (counted.is_some_and(|n| n.unsigned_abs() >= lost)
+                    || self.outcome.queue_coverage().is_some())
+        };
+        let is_uncertain = self.diagnosis.action() == AdvisedAction::Unknown
+            && !self.outcome.broker.has_partitions()
+            && self.losses.unreachable == self.losses.lost()
+            && self.diagnosis.limits().any(explains);
+        (is_uncertain && lost > 0).then_some(lost)
     }
 
     /// Counts the altered messages among [`Self::lost_user_message_count`].

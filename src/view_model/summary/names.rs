@@ -37,8 +37,13 @@ pub(super) fn same_applies_to<'n>(
 
 /// Returns the name of what a finding is about.
 pub(super) fn subject_of(finding: &Finding) -> Option<&str> {
-    let names = ["group", "queue", "topic", "path", "key"].into_iter();
-    let mut names = names.filter_map(|name| finding.facts.get(name).and_then(Fact::as_text));
+    first_fact(finding, &["group", "queue", "topic", "path", "key"])
+}
+
+/// Returns the first of the facts with these `names`, or else the finding's file.
+pub(super) fn first_fact<'f>(finding: &'f Finding, names: &[&str]) -> Option<&'f str> {
+    let names = names.iter();
+    let mut names = names.filter_map(|name| finding.facts.get(*name).and_then(Fact::as_text));
     names
         .next()
         .or_else(|| Some(finding.place.as_ref()?.file.as_str()))

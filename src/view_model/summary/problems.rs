@@ -2,7 +2,7 @@
 //! entry.
 
 use super::cause::{describe_cause, describe_consequences};
-use super::cost_labels::{CostLabels, cost_labels};
+use super::cost_labels::{CostLabels, cost_labels, uncertain_costs};
 use super::names::{join_names, list_names, mentions, same_applies_to, subject_of};
 use super::sites::site_of;
 use super::{SummaryContext, join_sentences};
@@ -10,6 +10,7 @@ use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Sentence, keys, numbers};
 use crate::model::Facts;
+use crate::model::effect::Cure;
 use crate::model::finding::FindingRole;
 use crate::model::harm::Harm;
 use crate::model::result::problem::{CauseKind, Cost, Problem, Remedy, total_costs};
@@ -45,23 +46,51 @@ pub(super) fn listed_causes(context: &SummaryContext<'_>) -> Vec<ListedCause> {
     let problems = context.diagnosis.problems().iter().enumerate();
     let causes = problems.filter(|(_, problem)| problem.is_cause());
     let (downtime, faults): (Entry<'_>, _) = causes.partition(|(_, it)| it.is_downtime());
+    let uncertain = context.uncertain_message_count();
+    // The absent files are the one cause of the messages that are in no queue.
+    let (explained, faults): (Entry<'_>, _) = faults.into_iter().partition(|(_, problem)| {
+        uncertain.is_some() && problem.cause.kind == CauseKind::Unreachable
+    });
     let mut costs = BTreeSet::new();
     let describe = |(number, entry): (usize, Entry<'_>)| {
         let (indexes, problems): (_, Vec<_>) = entry.into_iter().unzip();
         let brief = describe_causes(context, &problems);
+        let mut cost = describe_cost(context, &brief, &problems, None);
         // An equal cost of another cause is no repetition, so it gets that cause's number.
-        let cost = describe_cost(context, &brief, &problems, None).to_string();
-        let number = (!costs.insert(cost)).then_some(number);
+        if !costs.insert(cost.to_string()) {
+            cost = describe_cost(context, &brief, &problems, Some(number));
+        }
         ListedCause {
-            sentence: with_effects(context, brief.clone(), &problems, number),
+            sentence: with_effects(context, brief.clone().then(cost), &problems),
             brief,
             problems: indexes,
             costs: cost_labels(context, &problems),
             is_downtime: false,
         }
     };
-    let faults = (1..).zip(entries(faults)).map(describe);
-    faults.chain(describe_downtime(context, downtime)).collect()
+    let mut listed: Vec<_> = (1..).zip(entries(faults)).map(describe).collect();
+    if let Some(count) = uncertain
+        && let Some(limit) = listed.iter_mut().find(|it| lacks_files(context, it))
+    {
+        (limit.problems).extend(explained.iter().map(|(index, _)| index));
+        limit.costs = uncertain_costs(context, count);
+    }
+    listed.extend(describe_downtime(context, downtime));
+    listed
+}
+
+fn lacks_files(context: &SummaryContext<'_>, cause: &ListedCause) -> bool {
+    let indexes = cause.problems.iter();
+    let problems = indexes.filter_map(|index| context.diagnosis.problems().get(*index));
+    let mut findings = problems.flat_map(|problem| &problem.findings);
+    findings.any(|finding| finding.has_cure(Cure::ProvideFiles))
+}
+
+/// Returns the numbers of the `causes` that have one of the `problems`.
+pub(super) fn numbers_of(causes: &[ListedCause], problems: &[usize]) -> Vec<usize> {
+    let is_own = |cause: &ListedCause| cause.problems.iter().any(|it| problems.contains(it));
+    let own = (1..).zip(causes).filter(|(_, cause)| is_own(cause));
+    own.map(|(number, _)| number).collect()
 }
 
 /// Puts problems of one kind into one entry.
@@ -142,22 +171,16 @@ fn kinds_in(problem: &Problem) -> BTreeSet<&str> {
 
 /// Says what is wrong, what that costs, and what follows from the first of `problems`.
 pub(super) fn describe_problems(context: &SummaryContext<'_>, problems: &[&Problem]) -> Sentence {
-    with_effects(context, describe_causes(context, problems), problems, None)
+    let cause = describe_causes(context, problems);
+    let cost = describe_cost(context, &cause, problems, None);
+    with_effects(context, cause.then(cost), problems)
 }
 
-fn with_effects(
-    context: &SummaryContext<'_>,
-    cause: Sentence,
-    problems: &[&Problem],
-    number: Option<usize>,
-) -> Sentence {
+fn with_effects(context: &SummaryContext<'_>, text: Sentence, problems: &[&Problem]) -> Sentence {
     let consequences = problems
         .first()
         .map(|first| describe_consequences(context, first));
-    let cost = describe_cost(context, &cause, problems, number);
-    cause
-        .then(cost)
-        .then(cost_without_leader(context, problems))
+    text.then(cost_without_leader(context, problems))
         .then(consequences.unwrap_or_default())
 }
 

@@ -1,71 +1,118 @@
 //! Words what the steps assume, and what to do if that is wrong.
 
-use super::names::list_names;
+use super::invocation::AS_ONLY_COPY;
+use super::names::{first_fact, list_names};
 use super::steps::worded_with_command;
-use super::{DescribedStep, SummaryContext};
-use crate::advice::{Assumption, Question};
+use super::{DescribedStep, OpenQuestion, OtherAnswer, SummaryContext, step};
+use crate::advice::{AdvisedStep, Assumption, Question};
 use crate::facts;
-use crate::language::keys;
+use crate::language::{FindingText, keys};
 use crate::model::Fact;
 use crate::model::edit::Edit;
 use crate::model::ids::node_roles;
 use crate::model::result::problem::Remedy;
 
-pub(super) fn describe_questions(context: &SummaryContext<'_>) -> Vec<DescribedStep> {
-    let questions = context.diagnosis.questions().iter();
-    let describe = |question: &Question| DescribedStep {
-        problems: question.problems.clone(),
-        ..describe_question(context, question)
-    };
-    questions.map(describe).collect()
+/// Returns the premises of single steps, which would do harm without them, and then those of the
+/// diagnosis.
+pub(super) fn describe_questions(context: &SummaryContext<'_>) -> Vec<OpenQuestion> {
+    let premises = context.diagnosis.questions().iter();
+    let premises = premises.map(|question| describe_question(context, question));
+    let steps = context.diagnosis.steps().iter();
+    let of_steps = steps.filter_map(|step| question_of_step(context, step));
+    of_steps.chain(premises).collect()
 }
 
-fn describe_question(context: &SummaryContext<'_>, question: &Question) -> DescribedStep {
+fn question_of_step(context: &SummaryContext<'_>, advised: &AdvisedStep) -> Option<OpenQuestion> {
+    let finding = advised.findings().next()?;
+    let text = |kind| context.finding_text(kind, finding);
+    let both = text(FindingText::Question)?.then(text(FindingText::Otherwise)?);
+    Some(OpenQuestion {
+        text: step(both, advised.problems().to_vec(), []),
+        ask: text(FindingText::Ask)?,
+        assumes_yes: true,
+        other_answer: OtherAnswer::Replaces,
+    })
+}
+
+fn describe_question(context: &SummaryContext<'_>, question: &Question) -> OpenQuestion {
     let (basis, invocation) = (context.diagnosis.basis(), context.invocation);
     let compare = || Some(invocation.comparison_command());
     let recover = |options: &[&str]| Some(invocation.command("recover", options));
     let export = || Some(invocation.command("export", &["-o messages.jsonl"]));
-    let as_only_copy = || recover(&["--replicas 1"]);
-    let of_premise = |id: &str| format!("question.{id}");
+    let as_only_copy = || recover(&[AS_ONLY_COPY]);
     let source = match basis.role.id.as_str() {
         node_roles::ONLY_COPY => keys::QUESTION_BACKUP,
         _ => keys::QUESTION_BACKUP_OR_REPLICA,
     };
     let mut facts = facts! { source = Fact::word(source) };
-    let (key, command) = match question.assumption {
-        Assumption::OtherNodesRun => (keys::QUESTION_OTHER_NODES.into(), compare()),
-        Assumption::HasReplica => (keys::QUESTION_HAS_REPLICA.into(), as_only_copy()),
+    let of_premise = |id: &str| (format!("question.{id}"), format!("ask.{id}"));
+    let texts = |text: &str, ask: &str| (text.to_owned(), ask.to_owned());
+    let ((text, ask), command) = match question.assumption {
+        Assumption::OtherNodesRun => (
+            texts(keys::QUESTION_OTHER_NODES, keys::ASK_OTHER_NODES),
+            compare(),
+        ),
+        Assumption::HasReplica => (
+            texts(keys::QUESTION_HAS_REPLICA, keys::ASK_HAS_REPLICA),
+            as_only_copy(),
+        ),
         Assumption::Role => match basis.role.id.as_str() {
             id @ node_roles::REPLICATED => (of_premise(id), as_only_copy()),
             id @ (node_roles::UNKNOWN | node_roles::BEHIND | node_roles::DLEDGER) => {
                 (of_premise(id), compare())
             }
-            _ => (keys::QUESTION_ROLE_UNSETTLED.into(), compare()),
+            _ => (
+                texts(keys::QUESTION_ROLE_UNSETTLED, keys::ASK_ROLE_UNSETTLED),
+                compare(),
+            ),
         },
-        Assumption::NotOnlyNode => (keys::QUESTION_ONLY_NODE.into(), as_only_copy()),
-        Assumption::HasCopy => (keys::QUESTION_HAS_COPY.into(), recover(&["--backup none"])),
-        Assumption::HasNeededCopy => (keys::QUESTION_NEEDS_COPY.into(), export()),
+        Assumption::NotOnlyNode => (
+            texts(keys::QUESTION_ONLY_NODE, keys::ASK_METADATA),
+            as_only_copy(),
+        ),
+        Assumption::HasCopy => (
+            texts(keys::QUESTION_HAS_COPY, keys::ASK_COPY),
+            recover(&["--backup none"]),
+        ),
+        Assumption::HasNeededCopy => (texts(keys::QUESTION_NEEDS_COPY, keys::ASK_COPY), export()),
         Assumption::NoCopy => {
             facts.extend(facts! { names = files_to_restore(context, &question.restores) });
-            (keys::QUESTION_NO_COPY.into(), recover(&[]))
+            (texts(keys::QUESTION_NO_COPY, keys::ASK_COPY), recover(&[]))
         }
-        Assumption::StaysStopped => (keys::QUESTION_STAYS_STOPPED.into(), None),
-        Assumption::MetadataSurvives => (keys::QUESTION_SEVERAL_BROKERS.into(), export()),
+        Assumption::StaysStopped => (
+            texts(keys::QUESTION_STAYS_STOPPED, keys::ASK_STAYS_STOPPED),
+            None,
+        ),
+        Assumption::MetadataSurvives => (
+            texts(keys::QUESTION_SEVERAL_BROKERS, keys::ASK_METADATA),
+            export(),
+        ),
         Assumption::Files => {
             facts.clone_from(&basis.files.facts);
             (of_premise(&basis.files.id), None)
         }
         Assumption::Version => {
             facts.clone_from(&basis.version.facts);
-            let key = if facts.contains_key("other") {
+            let text = if facts.contains_key("other") {
                 keys::QUESTION_VERSION
             } else {
                 keys::QUESTION_VERSION_UNTRIED
             };
-            (key.into(), None)
+            (texts(text, keys::ASK_VERSION), None)
         }
     };
-    worded_with_command(context, &key, facts, command)
+    OpenQuestion {
+        ask: context.sentence(&ask, &facts),
+        text: DescribedStep {
+            problems: question.problems.clone(),
+            ..worded_with_command(context, &text, facts, command)
+        },
+        assumes_yes: question.assumption != Assumption::NoCopy,
+        other_answer: match question.assumption {
+            Assumption::HasReplica | Assumption::HasCopy => OtherAnswer::LacksCopy,
+            _ => OtherAnswer::Replaces,
+        },
+    }
 }
 
 /// Lists the files and folders that `restores` take from a copy.
@@ -77,16 +124,7 @@ fn files_to_restore(context: &SummaryContext<'_>, restores: &[Remedy]) -> String
     .flat_map(|plan| plan.steps())
     .filter(|edit| matches!(edit, Edit::Restore { .. }));
     let of_plan = edits.filter_map(|edit| Some(edit.path()?.as_str()));
-    let of_findings = restores
-        .iter()
-        .filter_map(Remedy::finding)
-        .filter_map(|finding| {
-            let named = ["folder", "path"].into_iter();
-            let mut named =
-                named.filter_map(|name| finding.facts.get(name).and_then(Fact::as_text));
-            named
-                .next()
-                .or_else(|| Some(finding.place.as_ref()?.file.as_str()))
-        });
+    let findings = restores.iter().filter_map(Remedy::finding);
+    let of_findings = findings.filter_map(|finding| first_fact(finding, &["folder", "path"]));
     list_names(of_plan.chain(of_findings), context.language)
 }

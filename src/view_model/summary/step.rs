@@ -1,7 +1,7 @@
 //! One step of an answer in words, and the steps that findings call for.
 
 use super::commands::{broker_commands, has_command};
-use super::invocation::ShellCommand;
+use super::invocation::{AS_ONLY_COPY, ShellCommand};
 use super::names::{same_applies_to, subject_of};
 use crate::language::{FindingText, Language, Sentence};
 use crate::model::Finding;
@@ -33,6 +33,13 @@ impl DescribedStep {
     pub fn compares_nodes(&self) -> bool {
         let mut commands = self.commands.iter();
         commands.any(|command| command.subcommand == Some("replicas"))
+    }
+
+    /// Returns true if the step repeats the analysis without any replica.
+    pub fn analyses_as_only_copy(&self) -> bool {
+        self.commands.iter().any(|command| {
+            command.subcommand == Some("recover") && command.to_string().ends_with(AS_ONLY_COPY)
+        })
     }
 
     pub(super) fn with_reason(self, reason: Sentence) -> Self {

@@ -2,7 +2,7 @@
 
 use super::invocation::{AFTER_REPAIR, ShellCommand};
 use super::names::join_names;
-use super::problems::ListedCause;
+use super::problems::{ListedCause, numbers_of};
 use super::step::{step, steps_for_kind};
 use super::{DescribedStep, SummaryContext, join_sentences};
 use crate::advice::{AdvisedStep, StepKind};
@@ -313,14 +313,11 @@ impl StepWords<'_> {
 
     /// Returns the numbers of the causes that the step is for, unless it is for all of them.
     fn cause_numbers(&self) -> Facts {
-        let causes = self.causes.iter().filter(|cause| !cause.is_downtime);
-        let is_own =
-            |cause: &ListedCause| cause.problems.iter().any(|it| self.problems.contains(it));
-        let own = (1usize..)
-            .zip(causes.clone())
-            .filter(|(_, cause)| is_own(cause));
-        let numbers: Vec<_> = own.map(|(number, _)| number.to_string()).collect();
-        if numbers.len() == causes.count() {
+        let faults = self.causes.iter().filter(|it| !it.is_downtime).count();
+        let mut numbers = numbers_of(self.causes, self.problems);
+        numbers.retain(|number| *number <= faults);
+        let numbers: Vec<_> = numbers.iter().map(ToString::to_string).collect();
+        if numbers.len() == faults {
             return Facts::new();
         }
         facts! { count = numbers.len(), causes = join_names(&numbers, 0, self.context.language) }

@@ -11,8 +11,7 @@ pub(crate) const IDLE: &str = "html:not([data-pending]):not(:has(#first))";
 /// Returns the section that contains a view. The comparison of versions belongs to no section.
 pub fn section_of(view: &str) -> Option<&'static str> {
     match view {
-        "result" | "plans" | "check" => Some("result"),
-        "recovery" => Some("timeline"),
+        "result" | "recovery" | "plans" | "check" => Some("recovery"),
         "files" | "partitions" | "messages" | "losses" | "queues" | "index" | "bytes" => {
             Some("browse")
         }
@@ -104,10 +103,6 @@ impl Browser {
             }
             "plans" => {
                 self.show("result")?;
-                self.wait_until_idle()?;
-                if !self.exists("[data-view=plans]")? {
-                    self.click("#cause button")?;
-                }
                 self.click("[data-view=plans]")?;
             }
             "losses" => {
@@ -162,9 +157,10 @@ impl Browser {
         self.click(css)
     }
 
-    /// Opens a finding in Result's list. It opens one problem after another to find it.
+    /// Opens a finding in the list of problems. It opens one problem after another to find it.
     pub fn open_finding(&self, id: &str) -> Result<()> {
-        let script = "const line = document.querySelector(`[data-findings-of='${arguments[0]}'] > button`);
+        let script = "document.querySelector('#to-steps[aria-selected=false]')?.click();
+            const line = document.querySelector(`[data-findings-of='${arguments[0]}'] > button`);
             line?.closest('details')?.setAttribute('open', '');
             const next = ['#more-problems[aria-expanded=false]', '#cause .on ~ [data-problem]', '#cause [data-problem]'];
             (line ?? next.map(css => document.querySelector(css)).find(Boolean))?.click()";
@@ -204,6 +200,17 @@ impl Browser {
         browser.goto(crate::Page::shared()?.url())?;
         browser.wait_for_element("#drop")?;
         Ok(browser)
+    }
+
+    /// Opens the page of the course that lists the lessons and all samples.
+    pub fn open_course_contents(&self) -> Result<()> {
+        self.wait_for("the application", |browser| {
+            Ok(browser.exists("#app #to-course")? && !browser.exists("#first")?)
+        })?;
+        self.click("#to-course")?;
+        self.click("#app [data-course=exercises]")?;
+        self.wait_for_element("#app #to-designs")?;
+        self.wait_until_idle()
     }
 
     /// Waits until an element matches `css`.

@@ -43,7 +43,11 @@ fn write_for_store(
         print_error("the losses could not be counted; the report says why");
         status = EXIT_FAILED;
     }
-    Ok(files.write(evidence, report::report, status))
+    let repaired = match files.options.format {
+        Format::Json => None,
+        _ => with_read_progress(|progress| analysis.repaired_startup(progress))?,
+    };
+    Ok(files.write((evidence, repaired), report::report_of_outcomes, status))
 }
 
 /// The status is at least that of the `first` store, because scripts rely on that for a folder.

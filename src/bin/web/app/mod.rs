@@ -33,7 +33,7 @@ use outcome_json::fetch_outcome_json;
 use pending::PendingWork;
 use query_sender::{ComparisonWorkerCommand, ComparisonWorkerHandle, QueryWithReplyCallback};
 use routing::Router;
-use state::{FailureCause, LoadStage, LoadedStore, PtrEqRc, Screen};
+use state::{FailureCause, LoadStage, LoadedStore, PtrEqRc, RepairedStore, Screen};
 use std::rc::Rc;
 use storescope::broker::RecoveryOptions;
 use storescope::contents::replicas::ReplicaComparison;
@@ -42,7 +42,7 @@ use storescope::language::Language;
 use storescope::model::result::preview::StartupPreview;
 use storescope::view_model::cluster::nodes::NodePlace;
 use storescope::view_model::navigation::drops::DropAction;
-use storescope::view_model::navigation::route::{Navigation, Route, StoreSource, View};
+use storescope::view_model::navigation::route::{Navigation, Route, StoreSource, StoreState, View};
 use views::course::CourseView;
 use views::lab::designs::BrokerDesignComparisonView;
 use views::shell::inventory::FileActions;
@@ -96,7 +96,10 @@ pub enum AppMsg {
         PtrEqRc<Cluster>,
         Result<Box<ReplicaComparison>, Explanation>,
     ),
+    /// A view of one node is shown, although the route names none.
+    ChooseNode,
     SendQuery(QueryWithReplyCallback),
+    SimulateRepair(Callback<RepairedStore>),
     /// The query with this id has been running long enough for its progress to be shown.
     QuerySlow(u32),
     Compare(ComparisonWorkerCommand),
@@ -233,6 +236,11 @@ impl Component for App {
                 loader.queries.send(query, loader.is_input_shown());
                 return loader.queries.error.is_some();
             }
+            AppMsg::SimulateRepair(reply) => {
+                loader.simulate_repair(reply);
+                return false;
+            }
+            AppMsg::ChooseNode => loader.choose_node(router),
             AppMsg::QuerySlow(id) => {
                 loader.queries.mark_slow(id);
                 return loader.visible_slow_query(router).is_some();
@@ -286,7 +294,10 @@ impl Component for App {
         }
     }
 
-    fn rendered(&mut self, _: &Context<Self>, _: bool) {
+    fn rendered(&mut self, ctx: &Context<Self>, _: bool) {
+        if self.loader.route_with_node(self.router.route()).is_some() {
+            ctx.link().send_message(AppMsg::ChooseNode);
+        }
         let has_something_to_show = match (&self.loader.screen, &self.loader.load) {
             (Screen::Landing, Some(load)) if !load.is_example => load.shows_progress,
             (Screen::Landing, _) => self.samples.is_some(),
@@ -335,9 +346,15 @@ impl App {
     /// would send its query again.
     fn cancel_queries_and_leave_view(&mut self) {
         self.loader.cancel_queries();
-        if self.router.route().view != View::Recovery {
-            self.navigate_to(self.router.route().in_view(View::Result));
-        }
+        let route = self.router.route().clone();
+        let route = match route.state {
+            StoreState::Repaired => route.in_state(StoreState::Started),
+            _ => route,
+        };
+        self.navigate_to(match route.view {
+            View::Recovery => route,
+            _ => route.in_view(View::Result),
+        });
     }
 
     /// Navigates to a route as a new history entry. Returns true if the route changed.
@@ -348,7 +365,8 @@ impl App {
     /// Navigates within the application. Returns true if the route changed.
     fn navigate(&mut self, navigation: Navigation) -> bool {
         let is_new_history_entry = matches!(navigation, Navigation::To(_));
-        let next = self.router.route().navigate(navigation);
+        let mut next = self.router.route().navigate(navigation);
+        self.loader.keep_release(self.router.route(), &mut next);
         if next == *self.router.route() {
             return false;
         }
@@ -459,7 +477,8 @@ impl App {
             <OpenStoreScreen key={format!("{}.{}", loaded.token, self.loader.queries.view_generation)} {view}
                 files={self.file_actions(ctx)} verification_progress={self.loader.verification_progress}
                 is_cancelled={self.loader.queries.is_cancelled} dialog={self.dialog}
-                set_dialog={link.callback(AppMsg::SetDialog)} />
+                set_dialog={link.callback(AppMsg::SetDialog)}
+                simulate_repair={link.callback(AppMsg::SimulateRepair)} />
         }
     }
 

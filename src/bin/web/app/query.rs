@@ -9,6 +9,7 @@ use storescope::contents::InspectedBytes;
 use storescope::contents::consumer_offsets::ConsumerOffsets;
 use storescope::contents::filter::Filter;
 use storescope::contents::log_records::{LogSlice, LogWindow, TopicTotals, WindowRequest};
+use storescope::contents::loss_map::LossMap;
 use storescope::contents::loss_table::{LossFilter, LostRows, LostTopic};
 use storescope::contents::node_pair::NodePairComparison;
 use storescope::contents::replicas::ReplicaComparison;
@@ -36,6 +37,7 @@ use storescope::server_log::ServerLogCheck;
 use storescope::store::find::SearchResult;
 use storescope::store::{ReadError, StorePath};
 use storescope::view_model::compare::side_by_side::RecoveryComparison;
+use storescope::view_model::results::overview::Overview;
 
 /// A query for a worker. Each query is sent as a [`Question`] variant, and the documentation of
 /// that variant explains what it asks for.
@@ -51,14 +53,14 @@ pub trait Query: PartialEq + 'static {
     fn reply_from(answer: Answer) -> Option<Self::Reply>;
 }
 
-/// A query about the lost messages, as it is or after the advised repair.
+/// A query about the store as it is, or after the advised repair.
 #[derive(PartialEq)]
-pub struct OfLosses<Q> {
+pub struct AfterRepair<Q> {
     pub query: Q,
     pub is_after_repair: bool,
 }
 
-impl<Q: Query> Query for OfLosses<Q> {
+impl<Q: Query> Query for AfterRepair<Q> {
     type Reply = Q::Reply;
 
     fn into_question(self) -> Question {
@@ -155,6 +157,8 @@ queries! {
         => Answer::StepsOf(Vec<Step>);
     SubStepsOf { range: SubStepRange } = Question::Moments { stretch: range }
         => Answer::Moments(Result<SubSteps, String>);
+    RepairedStartup = Question::RepairedStartup
+        => Answer::RepairedStartup(Result<Box<(Overview, LossMap)>, String>);
     Check = Question::Check
         => Answer::Check(Box<CheckReport>);
     CheckServerLog { pasted: Option<String> } = Question::OwnLog { pasted }

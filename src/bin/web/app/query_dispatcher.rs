@@ -60,7 +60,7 @@ impl QueryDispatcher {
     }
 
     pub fn sender(&self) -> QuerySender {
-        QuerySender(self.link.callback(AppMsg::SendQuery))
+        QuerySender::new(self.link.callback(AppMsg::SendQuery))
     }
 
     /// Sends a query to the worker that can answer it. A terminated worker is started again only

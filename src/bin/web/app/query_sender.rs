@@ -1,19 +1,41 @@
 //! Passes typed queries from the views to the application, which routes them to the workers.
 
-use super::query::Query;
+use super::query::{AfterRepair, Query};
 use storescope::protocol::{Answer, Question};
 use yew::Callback;
 
 /// Sends queries about the open store.
 #[derive(Clone, PartialEq)]
-pub struct QuerySender(pub(super) Callback<QueryWithReplyCallback>);
+pub struct QuerySender {
+    dispatch: Callback<QueryWithReplyCallback>,
+    is_after_repair: bool,
+}
 
 impl QuerySender {
+    pub(super) fn new(dispatch: Callback<QueryWithReplyCallback>) -> Self {
+        Self {
+            dispatch,
+            is_after_repair: false,
+        }
+    }
+
+    /// Returns the sender whose queries are about the store after the advised repair.
+    pub fn after_repair(&self) -> Self {
+        Self {
+            is_after_repair: true,
+            ..self.clone()
+        }
+    }
+
     /// Sends a query. A newer query does not cancel an older one, so the view must discard stale
     /// replies. If the worker fails, `on_reply` is never called and the application shows the
     /// error. A query about a store that has been closed may get no reply either.
     pub fn send<Q: Query>(&self, query: Q, on_reply: impl Fn(Q::Reply) + 'static) {
-        self.0.emit(QueryWithReplyCallback {
+        let query = AfterRepair {
+            query,
+            is_after_repair: self.is_after_repair,
+        };
+        self.dispatch.emit(QueryWithReplyCallback {
             question: query.into_question(),
             reply: Callback::from(move |answer| {
                 if let Some(reply) = Q::reply_from(answer) {

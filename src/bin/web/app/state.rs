@@ -135,13 +135,8 @@ impl PartialOutcome {
         self.into_loaded_store(load.token, &load.source, &load.options, summary, overview)
     }
 
-    /// Completes a corrected outcome that replaces the provisional result `old`. The store source
-    /// and recovery options are copied from `old`.
-    pub fn finish_corrected_outcome(
-        self,
-        old: &LoadedStore,
-        overview: Overview,
-    ) -> Option<LoadedStore> {
+    /// Completes another outcome of the store of `old`: a corrected one, or that after the repair.
+    pub fn finish_like(self, old: &LoadedStore, overview: Overview) -> Option<LoadedStore> {
         self.into_loaded_store(
             old.token,
             &old.source,
@@ -211,6 +206,9 @@ pub struct LoadedStore {
     pub(super) glossary_cache: RefCell<Option<(Language, Rc<Glossary>)>>,
     pub(super) diagnosis_cache: DiagnosisCache,
 }
+
+/// The recovery of a store after the advised repair, or why it could not be simulated.
+pub type RepairedStore = Result<PtrEqRc<LoadedStore>, String>;
 
 /// The diagnosis of an outcome, with the plans that it was made from. A clone is empty, because a
 /// store is cloned in order to change its outcome.
@@ -294,7 +292,7 @@ impl LoadedStore {
             .filter(|view| self.has_view(*view))
     }
 
-    /// Returns the view to show: the requested one, or the timeline if the requested view does not
+    /// Returns the view to show: the requested one, or Recovery if the requested view does not
     /// apply to this store.
     pub fn requested_view_or_fallback(&self, requested: View) -> View {
         let has_view = |section| {

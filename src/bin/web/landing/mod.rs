@@ -6,7 +6,6 @@
 //!
 //! Both programs include this folder, so it holds only what both of them use.
 
-pub mod course;
 pub mod drag_drop;
 pub mod fetch;
 pub mod handoff;
@@ -26,7 +25,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 /// The number of samples that are shown before the user asks for the others.
-const UNFOLDED_SAMPLES: usize = 4;
+const FIRST_SAMPLES: usize = 4;
 
 /// The properties of the root component, both in the landing program and in the full application.
 #[derive(Clone, PartialEq, Properties)]
@@ -89,14 +88,12 @@ impl LandingContent<'_> {
                         <div class="pitch">
                             <div><h1>{ text(keys::FIRST_HEAD) }</h1><p>{ text(keys::FIRST_LEAD) }</p></div>
                             { render_drop_zone(self.awaited_store, language, on_files) }
-                            { course::render_pages(language) }
+                            <a class="button" id="to-course" href="#course=rocketmq">{ text(keys::FIRST_COURSE) }</a>
                         </div>
                         { self.example.unwrap_or_else(|| render_outlook(language)) }
                     </div>
                     if !self.samples.is_empty() {
-                        { render_sample_stores(self.samples, language, on_sample) }
-                        { course::render_lessons(self.samples, false, language, on_sample) }
-                        <p><a id="to-designs" href="#designs">{ text(keys::FIRST_DESIGNS) }</a></p>
+                        { render_first_samples(self.samples, language, on_sample) }
                     }
                 </main>
                 <footer class="foot"><span>{ text(keys::FIRST_FOOT) }</span></footer>
@@ -143,37 +140,28 @@ fn render_drop_zone(
     }
 }
 
-/// Renders the samples that are not lessons. All but the first few are folded away.
-fn render_sample_stores(
+fn render_first_samples(
     samples: &[Sample],
     language: Language,
     on_sample: &Callback<String>,
 ) -> Html {
-    let stores: Vec<&Sample> = samples
-        .iter()
-        .filter(|sample| sample.lesson.is_none())
-        .collect();
-    let (unfolded, folded) = stores.split_at(stores.len().min(UNFOLDED_SAMPLES));
-    let card = |sample: &&Sample| render_sample_card(sample, language, on_sample);
+    let stores = samples.iter().filter(|sample| sample.lesson.is_none());
+    let card = |sample| html! { <li>{ render_sample_card(sample, language, on_sample) }</li> };
     html! {
         <>
             <h2 id="samples-head">{ language.text(keys::FIRST_SAMPLES) }</h2>
             <ul class="samples" aria-labelledby="samples-head">
-                { for unfolded.iter().map(card) }
+                { for stores.take(FIRST_SAMPLES).map(card) }
             </ul>
-            if !folded.is_empty() {
-                <details id="more-samples">
-                    <summary>
-                        { language.plain(keys::FIRST_MORE_SAMPLES, &facts! { n = folded.len() }) }
-                    </summary>
-                    <ul class="samples">{ for folded.iter().map(card) }</ul>
-                </details>
-            }
         </>
     }
 }
 
-fn render_sample_card(sample: &Sample, language: Language, on_sample: &Callback<String>) -> Html {
+pub fn render_sample_card(
+    sample: &Sample,
+    language: Language,
+    on_sample: &Callback<String>,
+) -> Html {
     let id = sample.id.clone();
     let sample_text = |part: &str| language.find(&format!("sample.{id}.{part}"));
     let size = language.plain(
@@ -181,18 +169,12 @@ fn render_sample_card(sample: &Sample, language: Language, on_sample: &Callback<
         &facts! { broker = release_label(&sample.release), bytes = sample.bytes },
     );
     html! {
-        <li>
-            <button id={format!("sample-{id}")} class="sample" data-id={id.clone()}
-                    onclick={on_sample.reform({ let id = id.clone(); move |_| id.clone() })}>
-                <b>{ sample_text("title").unwrap_or(&id).to_owned() }</b>
-                <span>{ sample_text("what") }</span>
-                <i>{ size }</i>
-            </button>
-            <a id={format!("predict-{id}")} href={format!("#{}", sample.question_fragment())}
-               aria-describedby={format!("sample-{id}")}>
-                { language.text(keys::SAMPLE_PREDICT) }
-            </a>
-        </li>
+        <button id={format!("sample-{id}")} class="sample" data-id={id.clone()}
+                onclick={on_sample.reform({ let id = id.clone(); move |_| id.clone() })}>
+            <b>{ sample_text("title").unwrap_or(&id).to_owned() }</b>
+            <span>{ sample_text("what") }</span>
+            <i>{ size }</i>
+        </button>
     }
 }
 

@@ -83,16 +83,6 @@ pub fn save_language(language: Language) {
     set_document_language(language);
 }
 
-/// Returns true if the lesson has been answered in this browser.
-pub fn is_lesson_answered(name: &str) -> bool {
-    read_setting(&lesson_answered_storage_key(name)).is_some()
-}
-
-/// Returns the key of the setting that marks a lesson as answered.
-pub fn lesson_answered_storage_key(name: &str) -> String {
-    format!("storescope.lesson.{name}")
-}
-
 fn set_document_language(language: Language) {
     if let Some(root) = document_root() {
         // Ignore a failure to set `lang`, which only makes screen readers use the wrong

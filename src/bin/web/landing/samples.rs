@@ -4,7 +4,6 @@ use super::fetch::{await_promise, fetch_asset};
 use crate::js;
 use serde::Deserialize;
 use storescope::course::essay::lesson_order;
-use storescope::language::Language;
 use wasm_bindgen::JsValue;
 
 /// A row of `samples/index.json`.
@@ -23,7 +22,7 @@ pub struct Sample {
     /// True if a complete broker wrote the store.
     #[serde(default)]
     pub default_settings: bool,
-    /// The view in which the sample opens, unless that is the Timeline at the sample's own step.
+    /// The view in which the sample opens, unless that is the story at the sample's own step.
     #[serde(default)]
     view: Option<String>,
 }
@@ -54,18 +53,8 @@ impl Sample {
 /// A lesson's title in each language.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct LessonTitle {
-    en: String,
-    zh: String,
-}
-
-impl LessonTitle {
-    /// Returns the title in the given language.
-    pub fn in_language(&self, language: Language) -> &str {
-        match language {
-            Language::English => &self.en,
-            Language::Chinese => &self.zh,
-        }
-    }
+    pub en: String,
+    pub zh: String,
 }
 
 /// Fetches the list of samples. The lessons come last, in the order of the essays.

@@ -138,3 +138,9 @@ pub fn log_of_bytes<'d>(input: &DiagramInput<'d>, bytes: Option<(i64, i64)>) -> 
     let place = bytes.and_then(|(from, to)| location_at(input.outcome, from.midpoint(to)));
     log_of(input, place.as_ref())
 }
+
+/// Returns true if the store has a log file.
+pub fn has_log(input: &DiagramInput<'_>) -> bool {
+    let mut files = input.outcome.files.iter();
+    files.any(|file| file.is_log_file() && file.before.is_some())
+}

@@ -57,7 +57,12 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) {
         ),
     ]);
     if options.is_final && input.data.members().any(|member| member.lost > 0) {
-        canvas.add([lost_column_heading(&input, options.width, heading.band)]);
+        canvas.add([lost_column_heading(
+            &input,
+            canvas.pins,
+            options.width,
+            heading.band,
+        )]);
     }
     for row in &rows {
         draw_list_row(canvas, row);
@@ -121,7 +126,10 @@ fn draw_list_row(canvas: &mut Canvas<'_>, row: &DiagramRow<'_>) {
         .with_children(shapes);
     let element = group(if is_chosen { "queue chosen" } else { "queue" }, [button])
         .with_attribute("data-row", row.name(&input))
-        .with_children(row.lost_count_label(width, track.band).filter(|_| is_final));
+        .with_children(
+            row.lost_count_label(canvas.pins, width, track.band)
+                .filter(|_| is_final),
+        );
     canvas.add([element]);
     problems::draw_on_members(canvas, row, &track);
     if is_chosen && options.window.is_some() {

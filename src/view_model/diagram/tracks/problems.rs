@@ -4,6 +4,7 @@
 use super::axis;
 use super::canvas::Canvas;
 use crate::language::keys;
+use crate::view_model::Tone;
 use crate::view_model::common::scale::Scale;
 use crate::view_model::diagram::damage::DESTROYED;
 use crate::view_model::diagram::log_row::{PaintedRange, RowGeometry, paint_over, row_name};
@@ -22,7 +23,7 @@ const CHIP_GAP: f64 = 6.0;
 /// Returns the height that the pins and the row of other files are expected to take.
 pub(super) fn height(canvas: &Canvas<'_>) -> f64 {
     let has_other = |(_, site): (_, &Site)| site.kind == SiteKind::Other;
-    let has_chips = canvas.is_summary || canvas.pins.sites().any(has_other);
+    let has_chips = canvas.pins.sites().any(has_other);
     let lines = [
         (!on_log(canvas).is_empty()).then_some(PITCH + 2.0),
         has_chips.then_some(CHIP_HEIGHT + CHIP_GAP),
@@ -77,8 +78,9 @@ pub(super) fn ranges_with_damage(canvas: &Canvas<'_>, log: &PartitionLog<'_>) ->
 
 /// Yields the offsets at which a partition is damaged or lacks data.
 pub(super) fn faults_in(canvas: &Canvas<'_>, partition: &str) -> impl Iterator<Item = i64> {
-    let sites = canvas.pins.sites().map(|(_, site)| site);
+    let sites = canvas.pins.sites();
     sites
+        .filter_map(|(pin, site)| (pin.tone != Tone::Trusted).then_some(site))
         .filter(|site| matches!(site.kind, SiteKind::Offset(_)))
         .filter_map(move |site| site.offset_in(partition))
 }
@@ -150,25 +152,12 @@ fn spread<'p>(pins: impl Iterator<Item = (f64, &'p Pin)>, right: f64) -> Vec<(f6
     placed
 }
 
-/// Draws the row of other files: first the problems that have no pin yet, and in a summary also the
-/// files that choose the kind of recovery, as far as there is room.
+/// Draws the row of other files, with the problems that have no pin yet.
 pub(super) fn draw_other_files(canvas: &mut Canvas<'_>) {
+    const PIN_WIDTH: f64 = PITCH + 6.0;
     let unplaced = (canvas.pins.all.iter()).filter(|pin| !canvas.has_placed(pin));
-    let mut chips = Vec::from_iter(
-        unplaced.filter_map(|pin| Some((Some(pin), pin.sites.first()?.label.as_str()))),
-    );
-    let outcome = canvas.input.outcome;
-    let files = outcome.files.iter().filter(|file| file.before.is_some());
-    for name in files
-        .map(|file| file.path.as_str())
-        .filter(|_| canvas.is_summary)
-    {
-        let guides_recovery = Some(name) == outcome.broker.stop_file.as_deref()
-            || ["checkpoint", "recovery-point-offset-checkpoint"].contains(&name);
-        if guides_recovery && chips.iter().all(|(_, label)| *label != name) {
-            chips.push((None, name));
-        }
-    }
+    let chips = unplaced.filter_map(|pin| Some((pin, pin.sites.first()?.label.as_str())));
+    let chips: Vec<_> = chips.collect();
     if chips.is_empty() {
         return;
     }
@@ -178,31 +167,24 @@ pub(super) fn draw_other_files(canvas: &mut Canvas<'_>) {
     canvas.add([row_name(name, row.left, row.band)]);
     let mut x = row.left;
     for (pin, label) in chips {
-        let indent = if pin.is_some() { PITCH + 6.0 } else { 8.0 };
-        let label = shorten_to_width(label, canvas.options.width - row.left - indent - 8.0);
-        let width = indent + text_width(&label) + 6.0;
+        let label = shorten_to_width(label, canvas.options.width - row.left - PIN_WIDTH - 8.0);
+        let width = PIN_WIDTH + text_width(&label) + 6.0;
         if x + width > canvas.options.width {
-            if pin.is_none() {
-                break;
-            }
             canvas.y += CHIP_GAP;
             (row, x) = (canvas.next_line(CHIP_HEIGHT), row.left);
         }
         draw_chip(canvas, pin, (x, width), row.band);
-        canvas.add([text("", x + indent, row.band.baseline(), label)]);
+        canvas.add([text("", x + PIN_WIDTH, row.band.baseline(), label)]);
         x += width + CHIP_GAP;
     }
     canvas.y += 2.0;
 }
 
-fn draw_chip(canvas: &mut Canvas<'_>, pin: Option<&Pin>, extent: (f64, f64), band: VerticalExtent) {
-    let class = format!("file-chip chip-{}", pin.map_or("plain", |it| it.tone.id()));
+fn draw_chip(canvas: &mut Canvas<'_>, pin: &Pin, extent: (f64, f64), band: VerticalExtent) {
     canvas.add([group(
-        &class,
+        &format!("file-chip chip-{}", pin.tone.id()),
         [rect("", extent, band).with_attribute("rx", 4)],
     )]);
-    if let Some(pin) = pin {
-        let centre = (extent.0 + RADIUS + 3.0, band.y.midpoint(band.bottom()));
-        canvas.place_pin(pin, centre);
-    }
+    let centre = (extent.0 + RADIUS + 3.0, band.y.midpoint(band.bottom()));
+    canvas.place_pin(pin, centre);
 }

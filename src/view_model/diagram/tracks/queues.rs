@@ -130,7 +130,7 @@ fn count_label(canvas: &Canvas<'_>, row: &DiagramRow<'_>, band: VerticalExtent) 
     let TrackOptions { state, width, .. } = canvas.options;
     if !counts_rebuilt(canvas) {
         return row
-            .lost_count_label(width, band)
+            .lost_count_label(canvas.pins, width, band)
             .filter(|_| canvas.options.is_final);
     }
     let counts = (row.members.iter()).map(|member| member.sum_over_queues(state, |it| it.rebuilt));
@@ -245,7 +245,12 @@ fn draw_heading(canvas: &mut Canvas<'_>) {
             heading,
         )]);
     } else if options.is_final && input.data.losses.log.user > 0 {
-        canvas.add([lost_column_heading(&input, options.width, row.band)]);
+        canvas.add([lost_column_heading(
+            &input,
+            canvas.pins,
+            options.width,
+            row.band,
+        )]);
     }
 }
 

@@ -17,14 +17,17 @@ fn main() -> Result<()> {
         browser.advice()?;
         browser.wait_for("the final result", |browser| {
             Ok(!browser.exists("#provisional")?)
-        })
+        })?;
+        browser.wait_until_idle()
     };
 
     open("default-rocketmq")?;
-    browser.screenshot(folder.join("result-rocketmq.png"))?;
-    browser.show("recovery")?;
-    browser.wait_for_element("#map .close-up .record")?;
-    browser.screenshot(folder.join("timeline-rocketmq.png"))?;
+    browser.screenshot(folder.join("recovery-rocketmq.png"))?;
+    browser.click("#state-repaired")?;
+    browser.move_pointer_away()?;
+    browser.wait_data("#timeline", "shownState", "repaired")?;
+    browser.wait_until_idle()?;
+    browser.screenshot(folder.join("recovery-repaired.png"))?;
 
     browser.set_viewport(1280, 560)?;
     browser.goto(&format!(
@@ -37,5 +40,5 @@ fn main() -> Result<()> {
 
     browser.set_colour_scheme(ColourScheme::Dark)?;
     open("default-kafka")?;
-    browser.screenshot(folder.join("result-kafka.png"))
+    browser.screenshot(folder.join("recovery-kafka.png"))
 }

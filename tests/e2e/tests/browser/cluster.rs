@@ -17,7 +17,7 @@ fn open(folder: &Path) -> Result<Browser> {
 }
 
 #[test]
-fn result_the_timeline_and_the_report_agree_on_a_cluster() -> Result<()> {
+fn all_nodes_each_node_and_the_report_agree_on_a_cluster() -> Result<()> {
     let nodes = stores::recorded("cluster", "kafka-all-short")?;
     let browser = open(&nodes.0)?;
     assert_eq!(
@@ -32,6 +32,16 @@ fn result_the_timeline_and_the_report_agree_on_a_cluster() -> Result<()> {
     assert!(browser.text("#fix .commands")?.contains("--all-nodes"));
     let headline = browser.text("#verdict")?;
 
+    let (missing, copied) = (
+        "#replica-map .queue [data-paint=unread]",
+        "#replica-map .queue [data-paint=rebuilt]",
+    );
+    assert!(browser.exists(missing)? && !browser.exists(copied)?);
+    browser.click("#state-repaired")?;
+    browser.wait_for_element(copied)?;
+    assert!(!browser.exists(missing)?);
+    browser.click("#state-started")?;
+
     browser.click("#to-preview")?;
     browser.wait_for("the report of all nodes", |browser| {
         let script = "return document.querySelector('#report-preview')?.shadowRoot?.textContent";
@@ -41,7 +51,12 @@ fn result_the_timeline_and_the_report_agree_on_a_cluster() -> Result<()> {
             .contains("node-3"))
     })?;
     browser.click("#export-close")?;
-    browser.click("[data-section='timeline']")?;
+
+    // A view of one node chooses that node, so it says the same as after a choice in the menu.
+    browser.click("[data-section='consumers']")?;
+    browser.wait_for_hash("folder=n1")?;
+    browser.wait_until_idle()?;
+    browser.show("recovery")?;
     browser.wait_for_element("#happened")?;
     assert_eq!(browser.text("#verdict")?, headline);
 
@@ -141,7 +156,7 @@ fn open_compares_nodes_on_other_hosts_and_names_them_in_the_repair() -> Result<(
             save_report(&browser)?;
         } else {
             let headline = browser.text("#verdict")?;
-            browser.click("[data-section='timeline']")?;
+            browser.click("[data-store]")?;
             browser.wait_for_element("#happened")?;
             assert_eq!(browser.text("#verdict")?, headline);
         }

@@ -1,18 +1,11 @@
 //! Tests a lesson's grading and experiments, and the prediction of a sample's result.
 
 use e2e::{Browser, Page, Result};
-use serde_json::json;
 
-fn from_start_page(link: &str) -> Result<Browser> {
+fn from_contents(link: &str) -> Result<Browser> {
     let browser = Browser::start()?;
     browser.goto(Page::shared()?.url())?;
-    browser.wait_for("the application", |browser| {
-        Ok(browser.exists("#app .sample")? && !browser.exists("#first")?)
-    })?;
-    browser.js(
-        "document.querySelectorAll('details').forEach(it => it.open = true)",
-        &json!([]),
-    )?;
+    browser.open_course_contents()?;
     browser.click(link)?;
     browser.wait_for_element("#lesson .choice")?;
     assert!(!browser.exists("#verdict, #lesson-verdict, .choice.right")?);
@@ -21,7 +14,7 @@ fn from_start_page(link: &str) -> Result<Browser> {
 
 #[test]
 fn an_experiment_leads_back_to_its_lesson_whose_answer_stays_correct() -> Result<()> {
-    let browser = from_start_page("#sample-05-one-bit")?;
+    let browser = from_contents("#sample-05-one-bit")?;
     browser.click("[data-choice='2']")?;
     for way_back in ["#lesson-back", "[data-section='lab']"] {
         browser.click("[data-try]")?;
@@ -35,7 +28,7 @@ fn an_experiment_leads_back_to_its_lesson_whose_answer_stays_correct() -> Result
 
 #[test]
 fn a_lesson_plays_its_recovery_and_its_step_leads_back() -> Result<()> {
-    let browser = from_start_page("#sample-03-start-file")?;
+    let browser = from_contents("#sample-03-start-file")?;
     assert!(!browser.exists("#lesson-player, #lesson-map .search")?);
     browser.click("[data-choice='1']")?;
     browser.wait_for_element("#lesson-player #picture-play[aria-pressed=true]")?;
@@ -55,7 +48,7 @@ fn a_lesson_plays_its_recovery_and_its_step_leads_back() -> Result<()> {
 
 #[test]
 fn the_first_lesson_draws_only_the_log_and_its_queues() -> Result<()> {
-    let browser = from_start_page("#course-next")?;
+    let browser = from_contents("#course-next")?;
     browser.wait_for_element("#lesson-map .log")?;
     assert!(!browser.exists("#lesson-map :is(.times, .index)")?);
     Ok(())
@@ -63,7 +56,7 @@ fn the_first_lesson_draws_only_the_log_and_its_queues() -> Result<()> {
 
 #[test]
 fn a_sample_hides_its_result_until_it_is_predicted() -> Result<()> {
-    let browser = from_start_page("#predict-flipped-byte")?;
+    let browser = from_contents("#predict-flipped-byte")?;
     browser.click("[data-choice='0']")?;
     browser.wait_data("#lesson-verdict", "right", "false")?;
     assert_eq!(browser.data(".choice.right", "choice")?, "2");
@@ -81,7 +74,7 @@ fn a_sample_hides_its_result_until_it_is_predicted() -> Result<()> {
 
 #[test]
 fn the_course_has_a_list_a_way_back_and_a_closing_summary() -> Result<()> {
-    let browser = from_start_page("#sample-12-kafka-recovery-point")?;
+    let browser = from_contents("#sample-12-kafka-recovery-point")?;
     assert!(browser.exists("#lesson-next:disabled")? && !browser.exists("#course-closing")?);
     browser.click("[data-choice='2']")?;
     browser.wait_for_element("#course-closing")?;

@@ -16,6 +16,7 @@ fn the_arrow_keys_step_through_both_brokers_and_an_answer_opens_its_step() -> Re
     let browser = Browser::start()?;
     browser.set_viewport(1280, 720)?;
     browser.goto(Page::shared()?.url())?;
+    browser.open_course_contents()?;
     browser.click("#app #to-designs")?;
     browser.click("#scene-flipped")?;
     browser.wait_for_element("#designs[data-scene='flipped']")?;

@@ -85,7 +85,7 @@ fn the_five_files_can_be_dropped_one_at_a_time_in_any_order() -> Result<()> {
             add(&browser, &paths, kind)?;
             has_log |= kind == "commitLog";
             assert_eq!(
-                browser.exists("[data-section='timeline']")?,
+                browser.exists("[data-section='recovery']")?,
                 has_log,
                 "after {kind}"
             );
@@ -149,7 +149,10 @@ fn the_five_items_of_a_healthy_store_give_its_timeline_and_no_alarm() -> Result<
             .filter(|path| path.exists())
             .collect();
         let browser = open_page()?;
-        add(&browser, &items, "commitLog")?;
+        browser.open_until(
+            |it| it.drop_paths("body", &items),
+            |it| it.exists("#advice"),
+        )?;
         if !store.join("abort").exists() {
             browser.click("#no-abort")?;
         }
@@ -158,6 +161,7 @@ fn the_five_items_of_a_healthy_store_give_its_timeline_and_no_alarm() -> Result<
             browser.text("#verdict")?.contains("config/"),
             action == "unknown"
         );
+        assert!(browser.advice()?.starts_with("Recovery will "));
         assert!(browser.text("#wanted")?.contains("config/"));
         if action == "unknown" {
             browser.drop_paths("#wanted", &[store.join("config")])?;

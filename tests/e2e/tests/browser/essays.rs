@@ -174,7 +174,7 @@ fn the_steps_of_a_figure_are_scrubbed_by_keyboard_and_played() -> Result<()> {
         browser.press(key)?;
     }
     browser.click("#play-scan")?;
-    wait_for_caption(&browser, "scan", "3 messages are not delivered")?;
+    wait_for_caption(&browser, "scan", "3 messages are lost")?;
     browser.wait_for_element("#play-scan[aria-pressed=false]")?;
 
     // An answer is graded, and plays through to the consumer.
@@ -358,8 +358,9 @@ fn the_essays_are_downloaded_only_when_one_is_opened() -> Result<()> {
         const texts = names.filter(it => it.endsWith('.json')).map(async it => (await fetch(it)).text());
         return Promise.all(texts).then(all => all.some(it => it.includes('\"essay.')))";
     assert_eq!(browser.js(script, &json!([]))?, false);
-    assert!(crate::first_screen::is_in_viewport(&browser, "#to-kafka")?);
-    browser.click("#to-kafka")?;
+    assert!(crate::first_screen::is_in_viewport(&browser, "#to-course")?);
+    browser.click("#to-course")?;
+    browser.click("#app [data-course=kafka]")?;
     wait_for_figures(&browser)?;
     assert_eq!(browser.js(script, &json!([]))?, true);
     browser.click("#language")?;

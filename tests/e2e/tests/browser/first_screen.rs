@@ -29,15 +29,15 @@ const DEFAULT_STORES: [&str; 10] = [
     "kafka-torn-tails",
 ];
 
-/// Asserts that the Summary says, without scrolling, what to do, what happened, where the log ends
+/// Asserts that the screen says, without scrolling, what to do, what happened, where the log ends
 /// and what is rebuilt.
 pub fn assert_answers_at_a_glance(browser: &Browser, store: &str) -> Result<()> {
     browser.advice()?;
     let outcome = browser.outcome()?;
-    let log_end = "#result-map .process-offset text";
+    let log_end = "#map .process-offset text";
     let offset = match outcome["partitions"].as_array() {
         Some(partitions) => {
-            let name = browser.data("#result-map .queue.chosen", "row")?;
+            let name = browser.data("#map .queue.chosen", "row")?;
             let chosen = partitions
                 .iter()
                 .find(|partition| partition["name"] == name);
@@ -93,15 +93,14 @@ fn the_first_screen_of_ten_default_stores_answers_without_scrolling() -> Result<
     Ok(())
 }
 
-/// Selects the application's samples. The small landing program shows the same ones until shortly
-/// after the application has loaded.
+/// Selects the samples that open at their story.
 const SAMPLES: &str = "#app .sample:not([data-id^='default-'])";
 
 #[test]
 fn every_sample_shows_its_verdict_timeline_and_step_without_scrolling() -> Result<()> {
     let browser = Browser::start()?;
     browser.goto(Page::shared()?.url())?;
-    browser.wait_for_element(SAMPLES)?;
+    browser.open_course_contents()?;
     let samples = browser.count(SAMPLES)?;
     for number in 0..samples {
         browser.js(
@@ -116,7 +115,7 @@ fn every_sample_shows_its_verdict_timeline_and_step_without_scrolling() -> Resul
             }
         }
         browser.click(".logo")?;
-        browser.wait_for_element(SAMPLES)?;
+        browser.open_course_contents()?;
     }
     Ok(())
 }

@@ -29,9 +29,23 @@ fn wait_copied(browser: &Browser, what: &str, is_expected: impl Fn(&str) -> bool
     })
 }
 
+/// Goes from the start page to the lists of lessons and samples.
+fn press_course_contents(browser: &Browser) -> Result<()> {
+    browser.wait_for("the application", |browser| {
+        Ok(browser.exists("#app #to-course")? && !browser.exists("#first")?)
+    })?;
+    for link in ["#to-course", "[data-course=exercises]"] {
+        browser.wait_for_element(link)?;
+        tab_to(browser, link)?;
+        browser.press("Enter")?;
+    }
+    browser.wait_for_element("#to-designs")?;
+    browser.wait_until_idle()
+}
+
 /// Opens a view with the keyboard: the digit of its section, and then its tab.
 fn press_view(browser: &Browser, view: &str) -> Result<()> {
-    let sections = ["result", "timeline", "browse", "consumers", "lab"];
+    let sections = ["recovery", "browse", "consumers", "lab"];
     let section = section_of(view).ok_or("the view is in no section")?;
     let digit = sections
         .iter()
@@ -133,10 +147,7 @@ fn back_and_forward_restore_the_previous_views() -> Result<()> {
 fn every_view_can_be_reached_by_keyboard() -> Result<()> {
     let browser = Browser::start()?;
     browser.goto(Page::shared()?.url())?;
-    browser.wait_for_element(".sample[data-id='flipped-byte']")?;
-    browser.wait_for("the application", |browser| Ok(!browser.exists("#first")?))?;
-    tab_to(&browser, "#more-samples summary")?;
-    browser.press("Enter")?;
+    press_course_contents(&browser)?;
     tab_to(&browser, ".sample[data-id='flipped-byte']")?;
     browser.press("Enter")?;
     browser.wait_for_element("#verdict")?;
@@ -304,11 +315,7 @@ fn large_archive() -> Result<Vec<u8>> {
 /// deciding step.
 fn take_a_lesson(browser: &Browser) -> Result<()> {
     let lesson = "#sample-05-one-bit";
-    browser.wait_for("the application", |browser| {
-        Ok(browser.exists("#app .sample")? && !browser.exists("#first")?)
-    })?;
-    tab_to(browser, "#all-lessons summary")?;
-    browser.press("Enter")?;
+    press_course_contents(browser)?;
     tab_to(browser, lesson)?;
     browser.press("Enter")?;
     browser.wait_for_element("#lesson .choice")?;
@@ -345,12 +352,10 @@ fn a_lesson_can_be_taken_by_keyboard_in_each_language() -> Result<()> {
 }
 
 #[test]
-fn the_lessons_lead_on_to_each_other_and_the_start_page_shows_the_progress() -> Result<()> {
+fn the_lessons_lead_on_to_each_other_and_the_course_shows_the_progress() -> Result<()> {
     let browser = Browser::start()?;
     browser.goto(Page::shared()?.url())?;
-    browser.wait_for("the application", |browser| {
-        Ok(browser.exists("#app #course-next")? && !browser.exists("#first")?)
-    })?;
+    browser.open_course_contents()?;
     browser.click("#course-next")?;
     browser.click("[data-choice='0']")?;
     browser.click("#lesson-next")?;
@@ -362,6 +367,7 @@ fn the_lessons_lead_on_to_each_other_and_the_start_page_shows_the_progress() -> 
         ))
     })?;
     browser.click(".logo")?;
+    browser.open_course_contents()?;
     browser.wait_for("the progress", |browser| {
         Ok(has_text(
             &browser.text("#course-progress")?,

@@ -46,3 +46,17 @@ fn damage_to_a_sample_changes_the_outcome_and_can_be_undone() -> Result<()> {
     assert_eq!(browser.console_errors()?, [""; 0]);
     Ok(())
 }
+
+#[test]
+fn a_deleted_abort_is_a_clean_shutdown_and_undo_restores_the_guessed_version() -> Result<()> {
+    let browser = Browser::at_sample("torn-tail", "&view=lab")?;
+    browser.click("[data-do='stop-file-away']")?;
+    browser.wait_for_element("#changed-copy")?;
+    browser.wait_for_hash("release=")?;
+    let findings = browser.outcome()?["findings"].to_string();
+    assert!(!findings.contains("parts-missing"), "{findings}");
+    browser.click("#lab-undo")?;
+    browser.wait_for("the unedited store", |it| Ok(!it.exists("#changed-copy")?))?;
+    assert!(!browser.hash()?.contains("release="));
+    Ok(())
+}

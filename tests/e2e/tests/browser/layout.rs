@@ -12,7 +12,7 @@ const AWAIT_FRAME: &str =
 
 /// Each view, and an element that appears once the view has its data.
 const VIEWS: [(&str, &str); 13] = [
-    ("result", "#result-map"),
+    ("result", "#map"),
     ("losses", "#losses tr[data-loss]"),
     ("plans", "#plans .plan"),
     ("check", "#check-view[data-findings]"),

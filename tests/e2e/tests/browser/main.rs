@@ -37,6 +37,7 @@ mod result;
 mod salvage;
 mod screens;
 mod standalone;
+mod states;
 mod stores;
 mod table_screens;
 mod texts;

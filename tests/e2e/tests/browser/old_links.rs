@@ -66,7 +66,7 @@ const LINKS: [(&str, &str); 26] = [
     ),
     (
         "sample=kafka-partitions&view=recovery&step=20",
-        "#timeline[data-step='20'] #why",
+        "#timeline[data-step='20'] ~ .side #steps:not([hidden]) #why",
     ),
     // Kafka's ranges were bytes on an axis of all partitions.
     (

@@ -149,7 +149,7 @@ fn an_old_store_gets_advice_on_retention() -> Result<()> {
     })?;
     assert_text(&browser.text("#cause")?, "statement.clean-up-old", &[]);
     assert!(!browser.exists("#advice.verdict-verified")?);
-    browser.wait_for_element("#result-map .expires")?;
+    browser.wait_for_element("#map .expires")?;
     Ok(())
 }
 

@@ -322,7 +322,7 @@ fn settings_come_from_broker_conf_and_from_the_panel() -> Result<()> {
     let outcome = drop_and_recover(&browser, &[&inner, &conf])?;
     assert_eq!(outcome["options"]["settings"]["checkCRCOnRecover"], "false");
     let unchecked = &outcome["ledger"]["cutReadable"]["messages"];
-    browser.press("s")?;
+    browser.press("S")?;
     browser.wait_for_element("#settings")?;
     let row = browser.text("tr[data-setting=checkCRCOnRecover]")?;
     assert!(row.contains("broker.conf"), "{row}");

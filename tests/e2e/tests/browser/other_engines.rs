@@ -51,12 +51,12 @@ fn follow_main_path(browser: &mut impl OtherEngine, url: &str) -> Result<()> {
         cause.contains("orders-1/00000000000000000000.log"),
         "{cause}"
     );
-    browser.wait_for("#result-map [data-row='orders-1'] [data-lost='473']")?;
+    browser.wait_for("#map [data-row='orders-1'] [data-lost='473']")?;
 
     browser.click("#get-script")?;
     browser.wait_for("#script-usage")?;
 
-    browser.click("[data-section='timeline']")?;
+    browser.click("#to-story")?;
     browser.wait_for("#map .chosen[data-row='orders-1']")?;
 
     browser.click("#export")?;

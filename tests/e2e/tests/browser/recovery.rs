@@ -211,12 +211,11 @@ fn a_failed_startup_is_shown_as_a_verdict() -> Result<()> {
     let browser = Browser::on_start_page()?;
     let store = on_disk("refused", &case_named("crash-last-file-empty").store())?;
     drop_and_wait(&browser, &store)?;
-    // The story opens on the cause only once there is advice.
     browser.advice()?;
+    let verdict = browser.text("#cause")?;
     browser.show("recovery")?;
     assert_eq!(browser.outcome()?["end"]["kind"], "refused");
-    let verdict = browser.text("#steps .current")?;
-    assert_text(&browser.text("#steps")?, "chapter.fail", &[]);
+    assert_text(&browser.text("#steps .current")?, "chapter.fail", &[]);
     let reason = "000081920 has 0 bytes, but mappedFileSizeCommitLog is 16384";
     assert!(verdict.replace('\u{a0}', " ").contains(reason), "{verdict}");
     Ok(())

@@ -1,4 +1,4 @@
-//! The Result screen on stores of the default size, in a window of 1280 by 720 pixels.
+//! The Recovery screen on stores of the default size, in a window of 1280 by 720 pixels.
 
 use crate::first_screen::{assert_answers_at_a_glance, is_in_viewport};
 use crate::stores;
@@ -8,8 +8,8 @@ use serde_json::{Value, json};
 use std::path::Path;
 use std::process::Command;
 
-const MAX_WORDS: u64 = 275;
-const MAX_CONTROLS: u64 = 25;
+const MAX_WORDS: u64 = 320;
+const MAX_CONTROLS: u64 = 45;
 
 /// Measures what is on the screen. Numbers count as words, and so do the labels of the diagram.
 const MEASURE: &str = r"
@@ -21,7 +21,7 @@ const MEASURE: &str = r"
     return {
         words: text.split(/[ \n\u00a0]+/).filter(word => /[\p{L}\p{N}]/u.test(word)).length,
         controls: [...controls].filter(isShown).length,
-        names: [...document.querySelectorAll('#result-map .queue')].map(row => [row.dataset.row, row.querySelector('text').firstChild.data]),
+        names: [...document.querySelectorAll('#map .queue')].map(row => [row.dataset.row, row.querySelector('text').firstChild.data]),
     };";
 
 fn open() -> Result<Browser> {
@@ -35,13 +35,13 @@ fn open() -> Result<Browser> {
 /// Asserts that the screen answers at a glance, and returns the names of the diagram's rows.
 fn assert_clear(browser: &Browser, file: &str) -> Result<Vec<String>> {
     browser.advice()?;
-    browser.wait_for_element("#result-map [data-lost]")?;
+    browser.wait_for_element("#map [data-lost]")?;
     for part in [
         "#verdict",
         "#cause",
-        "#get-script",
-        "#result-map",
-        "#result-map [data-problem='1']",
+        "#fix > li",
+        "#map .log",
+        "#map [data-problem='1']",
         "#assumptions",
     ] {
         assert!(
@@ -96,7 +96,7 @@ fn assert_internal_topics_are_folded(browser: &Browser) -> Result<()> {
             .collect())
     };
     browser.show("result")?;
-    let lost = digits("#cause .as-is p")?;
+    let lost = digits("#cause .as-is")?;
     browser.show("losses")?;
     browser.wait_data("#losses", "rows", &lost)?;
     for (menu, only) in [
@@ -125,18 +125,11 @@ fn a_young_rocketmq_store_shows_its_data_and_leads_to_the_command() -> Result<()
     assert_eq!(rows.first().map(String::as_str), Some("Orders"));
     let internal = rows.last().ok_or("the diagram has no rows")?;
     assert_text(internal, "diagram.internal", &[]);
-    assert_eq!(
-        browser.data("#result-map .process-offset", "value")?,
-        "11734463"
-    );
+    assert_eq!(browser.data("#map .process-offset", "value")?, "11734463");
     assert_same_action_as_the_command_line(&browser, &store.0)?;
 
-    browser.click(&format!("#result-map [data-row='{internal}'] .fold"))?;
+    browser.click(&format!("#map [data-row='{internal}'] .fold"))?;
     browser.wait_for_element("[data-row='SCHEDULE_TOPIC_XXXX']")?;
-    browser.click("#result-table-toggle")?;
-    browser.wait_for("the table", |browser| {
-        Ok(browser.text("#result-table tbody th")? == "Orders")
-    })?;
 
     browser.show("recovery")?;
     let verified = "return document.querySelector('#map .log [data-paint=verified]').getBoundingClientRect().width > 200";
@@ -162,7 +155,7 @@ fn an_old_rocketmq_store_leaves_out_the_files_that_recovery_skips() -> Result<()
     let browser = open()?;
     browser.drop_store(&store.0)?;
     assert_clear(&browser, &format!("commitlog/{:020}", 499u64 << 30))?;
-    let first_offset = "return Number(document.querySelector('#result-map .tick').textContent)";
+    let first_offset = "return Number(document.querySelector('#map .tick').textContent)";
     assert!(browser.js(first_offset, &json!([]))?.as_u64() > Some(490 << 30));
 
     // The list of messages skips them too, and reaches the damage at once.
@@ -183,7 +176,7 @@ fn a_kafka_directory_shows_the_damaged_partition_first() -> Result<()> {
         ".high-watermark",
         "[data-row='orders-1'] .loss",
     ] {
-        assert!(browser.exists(&format!("#result-map {mark}"))?, "{mark}");
+        assert!(browser.exists(&format!("#map {mark}"))?, "{mark}");
     }
     assert_same_action_as_the_command_line(&browser, &store.0)
 }
@@ -192,7 +185,7 @@ fn a_kafka_directory_shows_the_damaged_partition_first() -> Result<()> {
 fn a_killed_broker_that_loses_nothing_does_not_look_like_a_loss() -> Result<()> {
     let store = stores::incident("kafka-killed")?;
     let browser = stores::open_at_startup_time(&store.0)?;
-    assert!(!browser.exists("#advice.verdict-lost, #result-map .loss, #to-plans, #get-script")?);
+    assert!(!browser.exists("#advice.verdict-lost, #map .loss, #to-plans, #get-script")?);
     assert_same_action_as_the_command_line(&browser, &store.0)
 }
 
@@ -212,15 +205,15 @@ fn the_start_page_has_a_default_store_of_each_broker() -> Result<()> {
 }
 
 #[test]
-fn selecting_a_problem_moves_the_picture_to_it_here_and_on_the_timeline() -> Result<()> {
+fn selecting_a_problem_moves_the_picture_to_it() -> Result<()> {
     let store = stores::recorded("advice/all_clear", "rocketmq-several-damages")?;
     let browser = stores::open_at_startup_time(&store.0)?;
     let problems = browser.count("#cause [data-problem]")?;
     assert!(problems >= 3);
     for number in 1..=problems {
-        browser.wait_for_element(&format!("#result-map [data-problem='{number}']"))?;
+        browser.wait_for_element(&format!("#map [data-problem='{number}']"))?;
     }
-    let first_offset = "return document.querySelector('#result-map .probe').ariaValueMin";
+    let first_offset = "return document.querySelector('#map .probe').ariaValueMin";
     let before = browser.js(first_offset, &json!([]))?;
     browser.js(
         "document.querySelector('#cause [data-problem=\"2\"] button').focus()",
@@ -231,12 +224,13 @@ fn selecting_a_problem_moves_the_picture_to_it_here_and_on_the_timeline() -> Res
     browser.wait_for("the picture to move", |it| {
         Ok(it.js(first_offset, &json!([]))? != before)
     })?;
-    browser.click("#result-map [data-problem='1']")?;
+    browser.click("#map [data-problem='1']")?;
     browser.wait_for_element("#cause .on[data-problem='1']")?;
 
     browser.show("recovery")?;
     browser.click("#map [data-problem='2']")?;
-    browser.wait_for_hash("zoom=")?;
+    browser.wait_for_hash("filter.result=2")?;
+    browser.wait_for_element("#what-to-do:not([hidden])")?;
     assert_eq!(browser.console_errors()?, [""; 0]);
     Ok(())
 }

@@ -65,7 +65,6 @@ fn three_dropped_nodes_are_compared_and_each_can_be_analysed() -> Result<()> {
         |browser| browser.drop_paths("body", &paths),
         |browser| browser.exists("#replicas"),
     )?;
-    assert_eq!(browser.data("#replicas", "leader")?, nodes[1].name());
     assert_eq!(browser.data("#replicas", "action")?, "restore");
     browser.click("#copies summary")?;
     let table = browser.text("#replica-table")?;

@@ -7,11 +7,11 @@ use serde_json::json;
 use std::path::Path;
 
 #[test]
-fn a_store_has_at_most_ten_screens() -> Result<()> {
-    for (sample, expected) in [("flipped-byte", 9), ("kafka-partitions", 10)] {
+fn a_store_has_at_most_nine_screens() -> Result<()> {
+    for (sample, expected) in [("flipped-byte", 8), ("kafka-partitions", 9)] {
         let browser = Browser::at_sample(sample, "")?;
         let mut screens = browser.count("#release-switch [value=compare]")?;
-        let sections = ["plans", "recovery", "files", "positions", "lab"];
+        let sections = ["plans", "files", "positions", "lab"];
         assert_eq!(browser.count("[data-section]")?, sections.len() as u64);
         for view in sections {
             browser.show(view)?;

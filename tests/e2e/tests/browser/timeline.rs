@@ -100,11 +100,9 @@ fn a_default_store_opens_on_its_losses_and_the_decisive_step() -> Result<()> {
         let browser = open(sample)?;
         assert_eq!(browser.data("#timeline", "final")?, "true");
         let lost = sum(&browser, "#map [data-lost]", "lost")?.to_string();
-        assert!(
-            browser.advice()?.replace(' ', "").starts_with(&lost),
-            "{lost}"
-        );
-        assert!((6..=9).contains(&browser.count("#steps .chapter:not(.cost)")?));
+        let headline = browser.advice()?.replace(' ', "");
+        assert!(headline.contains(&format!("discard{lost}")), "{headline}");
+        assert!((6..=9).contains(&browser.count("#steps .chapter")?));
         for part in ["#map", "#why", "#step-bytes", ".chapter:last-child"] {
             assert!(is_in_viewport(&browser, part)?, "{sample}: {part}");
         }
@@ -168,7 +166,7 @@ fn the_crosshair_reads_out_the_message_that_the_table_has_at_that_offset() -> Re
     let browser = open("flipped-byte")?;
     let process_offset = number(&browser, "#map .process-offset", "value")?;
     let mut readouts = Vec::new();
-    for (share, fate) in [(0.02, "readout.fate.verified"), (0.5, "readout.fate.lost")] {
+    for (share, fate) in [(0.02, "readout.fate.verified"), (0.45, "readout.fate.lost")] {
         let before = browser.data("#readout", "offset")?;
         mouse(&browser, "mouseMoved", "#map .log", share, false)?;
         browser.wait_for("the readout", |browser| {

@@ -128,6 +128,26 @@ impl Loader {
         }
     }
 
+    /// Keeps the version as the user has left it. An edited copy names the guessed version, because
+    /// its edits could change the guess, and the store without them is guessed again.
+    pub fn keep_release(&self, from: &Route, next: &mut Route) {
+        if next.source != from.source || next.asked.release != from.asked.release {
+            return;
+        }
+        match (&self.unmodified, &self.current) {
+            (Some(unmodified), _)
+                if next.asked.has_no_store_edits() && !from.asked.has_no_store_edits() =>
+            {
+                next.asked.release.clone_from(&unmodified.options.release);
+            }
+            (_, Some(current)) if next.asked.actions.len() > from.asked.actions.len() => {
+                let broker = &current.outcome.broker;
+                (next.asked.release).get_or_insert_with(|| broker.release_option(&broker.release));
+            }
+            _ => {}
+        }
+    }
+
     pub fn show_landing_page(&mut self) {
         self.cancel_load();
         self.screen = Screen::Landing;

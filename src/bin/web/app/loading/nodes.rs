@@ -12,7 +12,8 @@ use storescope::contents::replicas::ReplicaComparison;
 use storescope::contents::rows::Explanation;
 use storescope::facts;
 use storescope::protocol::StoreSummary;
-use storescope::view_model::navigation::route::View;
+use storescope::view_model::cluster::nodes::NodePlace;
+use storescope::view_model::navigation::route::{Route, View};
 
 /// The id of the explanation for a comparison whose worker has failed.
 const INTERRUPTED: &str = "interrupted";
@@ -50,6 +51,32 @@ impl Loader {
         self.screen = Screen::Nodes;
         self.request_comparison();
         true
+    }
+
+    /// Returns the route with the shown node chosen, if its view is about one node. A node that is
+    /// merely the first of several stores is analysed without its role in the cluster.
+    pub fn route_with_node(&self, route: &Route) -> Option<Route> {
+        let is_open = self.load.is_none() && matches!(self.screen, Screen::Recovery(_));
+        let cluster = self.cluster.as_ref().filter(|_| is_open)?;
+        let needs_node = route.view != View::Result
+            && route.asked.store.is_none()
+            && route.asked.has_no_store_edits()
+            && cluster.chosen_node(route).is_none();
+        let NodePlace::Folder(folder) = &cluster.shown_node(route).filter(|_| needs_node)?.place
+        else {
+            return None;
+        };
+        let mut route = route.clone();
+        route.asked.store = Some(folder.clone());
+        Some(route)
+    }
+
+    pub fn choose_node(&mut self, router: &mut Router) {
+        let old = router.route().clone();
+        if let Some(route) = self.route_with_node(&old) {
+            router.replace(route);
+            self.follow_route(router, &old);
+        }
     }
 
     /// Returns the cluster if it waits for a comparison on which no worker is working.

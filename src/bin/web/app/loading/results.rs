@@ -6,13 +6,14 @@ use crate::app::query_dispatcher::PendingQuery;
 use crate::app::routing::Router;
 use crate::app::state::{
     FailureCause, InputWithoutStore, LoadJob, LoadStage, LoadedStore, PartialOutcome, PtrEqRc,
-    Screen,
+    RepairedStore, Screen,
 };
 use crate::app::worker_link::WorkerEvent;
 use crate::app::workers::WorkerRole;
-use crate::app::{App, AppMsg, pending, state};
+use crate::app::{App, AppMsg, pending, query, state};
 use std::cell::RefCell;
 use std::rc::Rc;
+use storescope::contents::loss_map::LossMap;
 use storescope::model::result::losses::LossCount;
 use storescope::model::result::outcome::LARGE_LOG_BYTES;
 use storescope::model::result::preview::StartupPreview;
@@ -258,9 +259,27 @@ impl Loader {
         self.queries.stop_comparison();
         self.queries.terminate(WorkerRole::Inspect);
         self.repeat_queries();
-        self.update_loaded_store(|provisional| {
-            partial.finish_corrected_outcome(provisional, overview)
-        })
+        self.update_loaded_store(|provisional| partial.finish_like(provisional, overview))
+    }
+
+    /// Has the startup after the advised repair simulated, and passes it to `reply`.
+    pub fn simulate_repair(&self, reply: Callback<RepairedStore>) {
+        let Some(unrepaired) = self.current.clone() else {
+            return;
+        };
+        let partial = Rc::clone(&self.partial_outcome);
+        let on_answer = move |answer: Result<Box<(Overview, LossMap)>, String>| {
+            reply.emit(answer.and_then(|answer| {
+                let (overview, losses) = *answer;
+                let repaired = partial.take().finish_like(&unrepaired, overview);
+                let repaired = repaired.ok_or("the worker has sent no outcome")?;
+                let mut repaired = repaired.with_loss_map(losses);
+                let rows = Rc::unwrap_or_clone(repaired.diagram);
+                repaired.diagram = rows.ordered_like(&unrepaired.diagram).into();
+                Ok(PtrEqRc::new(repaired))
+            }));
+        };
+        (self.queries.sender()).send(query::RepairedStartup, on_answer);
     }
 
     /// Adds the count of lost messages to the outcome.
@@ -301,8 +320,8 @@ impl Loader {
         true
     }
 
-    /// Returns the slow query whose progress should be shown. For a small store, the Result and
-    /// Timeline views show none, because they send their queries without the user asking.
+    /// Returns the slow query whose progress should be shown. For a small store, the Recovery
+    /// screen shows none, because it sends its queries without the user asking.
     pub fn visible_slow_query(&self, router: &Router) -> Option<&PendingQuery> {
         let (Screen::Recovery(loaded), None) = (&self.screen, &self.load) else {
             return None;

@@ -10,7 +10,7 @@ mod compare;
 mod consumers;
 pub mod course;
 pub mod lab;
-pub mod result;
+pub mod recovery;
 pub mod shell;
 mod timeline;
 pub mod widgets;
@@ -18,7 +18,7 @@ pub mod widgets;
 use crate::app::cluster::Cluster;
 use crate::app::query::Query;
 use crate::app::query_sender::{ComparisonWorkerHandle, QuerySender};
-use crate::app::state::{LoadedStore, PtrEqRc};
+use crate::app::state::{LoadedStore, PtrEqRc, RepairedStore};
 use crate::landing::drag_drop::DroppedOrPickedFiles;
 use crate::landing::samples::Sample;
 use crate::landing::sentence;
@@ -34,7 +34,7 @@ use storescope::model::result::plan::Plan;
 use storescope::view_model::browse::message_filter::{self, FilterFields};
 use storescope::view_model::common::broker_terms;
 use storescope::view_model::common::glossary::Glossary;
-use storescope::view_model::navigation::route::{Navigation, Route};
+use storescope::view_model::navigation::route::{Navigation, Route, StoreState};
 use storescope::view_model::summary::Diagnosed;
 use widgets::icons;
 use yew::{Callback, Component, Context, MouseEvent, Properties};
@@ -46,6 +46,14 @@ pub struct ViewProps {
     /// The recovery of the unmodified store, if an edited copy is shown and that recovery has run.
     #[prop_or_default]
     pub unmodified: Option<PtrEqRc<LoadedStore>>,
+    /// The store after the advised repair, once it has been requested and simulated.
+    #[prop_or_default]
+    pub repaired: Option<RepairedStore>,
+    #[prop_or_default]
+    pub request_repaired: Callback<()>,
+    /// The store without the repair, while `loaded` is the repaired one.
+    #[prop_or_default]
+    pub unrepaired: Option<PtrEqRc<LoadedStore>>,
     pub language: Language,
     /// The current view, step, selection and filters.
     pub route: Route,
@@ -126,6 +134,35 @@ impl ViewProps {
         self.loaded.options.has_no_store_edits()
             && !self.awaits_comparison()
             && self.comparison().is_none()
+    }
+
+    /// Returns true if this store's own steps repair it.
+    pub fn has_repair(&self) -> bool {
+        self.has_own_steps() && self.with_diagnosis(|diagnosed| diagnosed.advises_repair())
+    }
+
+    /// Returns the state that the route names, if the store has it.
+    pub fn state(&self) -> StoreState {
+        match self.route.state {
+            StoreState::Repaired if self.unrepaired.is_none() && !self.has_repair() => {
+                StoreState::Started
+            }
+            state => state,
+        }
+    }
+
+    /// Returns the properties for the repaired store, if the route names that and it is ready.
+    pub fn after_repair(&self) -> Option<Self> {
+        let repaired = self.repaired.as_ref()?.as_ref().ok()?;
+        (self.state() == StoreState::Repaired).then(|| Self {
+            loaded: repaired.clone(),
+            unrepaired: Some(self.loaded.clone()),
+            queries: self.queries.after_repair(),
+            background: BackgroundSimulationQueue::default(),
+            consumer_offsets: None,
+            request_offsets: Callback::noop(),
+            ..self.clone()
+        })
     }
 
     /// Returns the step that the route names, if the recovery has it.

@@ -88,7 +88,12 @@ fn Groups(GroupsProps { offsets, view }: &GroupsProps) -> Html {
             shown={view.loaded.source.clone()} {language} />
     };
     let title = language.text(keys::GROUPS_OTHER_NODE);
-    let comparison = render_folded("compare-nodes", title, has_several_nodes, comparison);
+    // The nodes of one input are compared already.
+    let comparison = html! {
+        if has_several_nodes || view.cluster.is_none() {
+            { render_folded("compare-nodes", title, has_several_nodes, comparison) }
+        }
+    };
     let [above, below] = if has_several_nodes {
         [comparison, rows]
     } else {

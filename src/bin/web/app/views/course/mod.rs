@@ -3,6 +3,7 @@
 //! The route holds the state of every figure, a worker simulates it, and `view_model::essay` draws
 //! the frames that the worker returns.
 
+pub mod contents;
 mod elements;
 mod own_page;
 mod score;
@@ -19,8 +20,8 @@ use crate::app::views::widgets::focus::element_by_id;
 use crate::app::views::widgets::keyboard::listen_to_keys;
 use crate::app::views::widgets::play_button::prefers_less_motion;
 use crate::app::worker_link::WorkerEvent;
+use crate::landing::fetch;
 use crate::landing::samples::Sample;
-use crate::landing::{self, fetch};
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use score::Scores;
@@ -187,7 +188,8 @@ impl Component for CourseView {
                 if fetched::has_essays(*language) {
                     { self.render_page(ctx) }
                     if route.essay.is_none() {
-                        { landing::course::render_lessons(samples, true, *language, on_sample) }
+                        { contents::render_lessons(samples, *language, on_sample) }
+                        { contents::render_all_samples(samples, *language, on_sample) }
                     }
                 } else if failure.is_none() {
                     <progress />

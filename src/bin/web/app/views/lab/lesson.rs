@@ -6,6 +6,7 @@
 use super::course;
 use crate::app::query;
 use crate::app::state::PtrEqRc;
+use crate::app::views::course::contents::answered_key;
 use crate::app::views::course::render_node;
 use crate::app::views::widgets::recovery_player::RecoveryPlayer;
 use crate::app::views::widgets::term_tooltips::render_with_glossary_tooltips;
@@ -135,7 +136,7 @@ impl Component for LessonView {
                         self.player.start_by_itself(&ctx.props().loaded);
                     }
                     preferences::write_setting(
-                        &preferences::lesson_answered_storage_key(ctx.props().loaded.source.name()),
+                        &answered_key(ctx.props().loaded.source.name()),
                         "taken",
                     );
                 }

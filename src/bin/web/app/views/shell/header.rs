@@ -5,12 +5,13 @@ use super::node_menu::NodeMenu;
 use super::workbench::Dialog;
 use crate::app::cluster::Cluster;
 use crate::app::state::{LoadedStore, PtrEqRc};
+use crate::app::views::course::contents;
 use crate::app::views::widgets::focus;
 use crate::app::views::widgets::focus::{close_menu, close_menu_on_escape};
 use crate::app::views::widgets::release_picker::ReleasePicker;
 use crate::app::{App, AppMsg};
 use crate::landing::preferences::Theme;
-use crate::landing::{self, icons, render_language_and_theme_buttons};
+use crate::landing::{icons, render_language_and_theme_buttons};
 use storescope::decode::num::long_of;
 use storescope::facts;
 use storescope::language::{Language, keys, numbers};
@@ -55,7 +56,7 @@ pub fn render_header(
             if let Some(loaded) = loaded {
                 { render_store_name(loaded, language) }
                 { render_section_tabs(Some(loaded), route, language, link) }
-                if loaded.requested_view_or_fallback(route.view) == View::Recovery {
+                if loaded.requested_view_or_fallback(route.view).screen() == View::Result {
                     <button class="skip" id="skip-to-tracks" onclick={|_| focus::focus_content()}>
                         { text(keys::TRACKS_SKIP_TO_PICTURE) }
                     </button>
@@ -85,11 +86,11 @@ pub fn render_header(
 }
 
 fn render_course_tabs(course: &CourseRoute, language: Language, link: &Scope<App>) -> Html {
-    let tabs = landing::course::pages(language).map(|(id, name, _)| {
+    let tabs = contents::pages(language).map(|(id, name, title)| {
         let route = Route::parse(&format!("course={id}"));
         let is_current = route.course.as_ref().is_some_and(|it| it.essay == course.essay);
         let onclick = link.callback(move |_| AppMsg::Navigate(Navigation::To(Box::new(route.clone()))));
-        html! { <button data-course={id} aria-current={is_current.then_some("page")} {onclick}>{ name }</button> }
+        html! { <button data-course={id} {title} aria-current={is_current.then_some("page")} {onclick}>{ name }</button> }
     });
     html! { <nav class="sections course-tabs" aria-label={language.text(keys::FIRST_COURSE)}>{ for tabs }</nav> }
 }
@@ -149,8 +150,8 @@ fn render_version_picker(
 ) -> Html {
     html! {
         <div class="version-picker">
-            // The Result view has the version among its assumptions.
-            if route.view.screen() != View::Result {
+            // The Recovery screen has the version among its assumptions.
+            if loaded.requested_view_or_fallback(route.view).screen() != View::Result {
                 <ReleasePicker id="release-switch" loaded={loaded.clone()}
                     chosen={loaded.options.release.clone()} {language}
                     choose={link.callback(AppMsg::OpenRelease)}

@@ -18,7 +18,7 @@ const SHORTCUTS: [(&str, &str); 19] = [
     ("t", keys::HELP_TABLE),
     ("Esc", keys::HELP_CLEAR),
     ("b", keys::HELP_WHY),
-    ("1 … 5", keys::HELP_VIEWS),
+    ("1 … 4", keys::HELP_VIEWS),
     ("S", keys::HELP_SETTINGS),
     ("c C", keys::HELP_COPY),
     ("Ctrl+K", keys::HELP_PALETTE),

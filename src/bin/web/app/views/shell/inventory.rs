@@ -8,7 +8,6 @@ use crate::landing::drag_drop::DroppedOrPickedFiles;
 use crate::landing::picker::render_file_pickers;
 use storescope::facts;
 use storescope::language::{Language, keys};
-use storescope::model::result::basis::Basis;
 use storescope::view_model::browse::inventory::{FileKind, Inventory, KindState};
 use storescope::view_model::navigation::drops::DropAction;
 use yew::prelude::*;
@@ -34,9 +33,8 @@ pub fn render_inventory_notice(view: &ViewProps, actions: &FileActions) -> Html 
     let outcome = &view.loaded.outcome;
     let language = view.language;
     let is_selection = Inventory::is_partial(outcome) || view.loaded.options.has_no_marker;
-    let needs_files =
-        || view.cluster.is_none() && Basis::of(outcome, view.repair_plans()).lacks_input();
-    let can_be_completed = actions.add.is_some() && (is_selection || needs_files());
+    // The Recovery screen asks for any other files that could change the answer.
+    let can_be_completed = actions.add.is_some() && is_selection;
     if !can_be_completed && actions.latest_drop.is_none() {
         return html! {};
     }

@@ -68,7 +68,7 @@ pub fn render_node_notice(
     let language = view.language;
     let facts = facts! { name = &cluster.shown_node(&view.route)?.name };
     let text = |key| language.plain(key, &facts);
-    let notice = match (cluster.comparison.as_ref()?, view.route.view) {
+    let notice = match (cluster.comparison.as_ref()?, view.route.view.screen()) {
         _ if is_alone => text(keys::CLUSTER_NODE_ALONE),
         (Err(why), View::Result) => format!(
             "{} {}",

@@ -4,7 +4,7 @@ use super::export::ClusterExport;
 use crate::app::cluster::Cluster;
 use crate::app::query_sender::QuerySender;
 use crate::app::state::PtrEqRc;
-use crate::app::views::result::cluster::{self, ClusterResult};
+use crate::app::views::recovery::cluster::{self, ClusterRecovery};
 use crate::app::views::sentence::render_sentence;
 use crate::app::views::widgets::clipboard;
 use storescope::facts;
@@ -68,7 +68,7 @@ pub fn NodesScreen(props: &NodesScreenProps) -> Html {
     });
     html! {
         <main class="summaries">
-            <ClusterResult {cluster} {comparison} {route} {language} {on_navigate} {copy} {write_up} />
+            <ClusterRecovery {cluster} {comparison} {route} {language} {on_navigate} {copy} {write_up} />
         </main>
     }
 }

@@ -6,7 +6,7 @@ use crate::app::views::{ViewProps, sentence};
 use storescope::broker::RecoveryOptions;
 use storescope::facts;
 use storescope::language::{Sentence, keys};
-use storescope::view_model::navigation::route::{Route, View};
+use storescope::view_model::navigation::route::{Route, StoreState, View};
 use storescope::view_model::results::plans;
 use yew::prelude::*;
 
@@ -31,6 +31,18 @@ pub fn render_notices(view: &ViewProps, verification_progress: Option<(u64, u64)
             }
         </>
     }
+}
+
+/// Says that a view shows the files after the repair, if it does.
+pub fn render_repaired_notice(view: &ViewProps) -> Option<Html> {
+    view.unrepaired.as_ref()?;
+    let onclick = view.navigate_on_click(view.route.in_state(StoreState::Started));
+    Some(html! {
+        <div class="notice edited" id="after-repair" role="note">
+            <p>{ view.language.text(keys::STATE_BROWSING) }</p>
+            <button class="small" {onclick}>{ view.language.text(keys::STATE_UNREPAIRED) }</button>
+        </div>
+    })
 }
 
 /// Describes how the store was edited. Returns `None` for the unmodified input.

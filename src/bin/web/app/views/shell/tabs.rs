@@ -18,7 +18,7 @@ pub fn render_view_tabs(props: &ViewProps, shown: View) -> Html {
     let has_tab = |view: &View| view.screen() == *view || !props.loaded.has_view(view.screen());
     let views: Vec<View> = views.filter(has_tab).collect();
     let shown = shown.screen();
-    // The Result view has links to the others.
+    // The Recovery screen has links to the others.
     if views.len() < 2 || shown == View::Result {
         return html! {};
     }

@@ -6,13 +6,13 @@ use super::export_messages;
 use super::help::{self, render_shortcuts_dialog};
 use super::inventory::{self, FileActions};
 use super::node_menu::render_node_notice;
-use super::notices::render_notices;
+use super::notices::{render_notices, render_repaired_notice};
 use super::palette::{self, CommandPalette};
 use super::settings::SettingsDialog;
 use super::tabs::render_view_tabs;
 use crate::app::query;
 use crate::app::query_sender::ComparisonWorkerEvent;
-use crate::app::state::PtrEqRc;
+use crate::app::state::{PtrEqRc, RepairedStore};
 use crate::app::views::ViewProps;
 use crate::app::views::browse::files::FilesView;
 use crate::app::views::browse::lists::QueueOrIndexView;
@@ -26,9 +26,8 @@ use crate::app::views::compare::run_progress::BackgroundRunProps;
 use crate::app::views::consumers::ConsumerOffsetsView;
 use crate::app::views::lab::crash_lab::DamageSimulatorView;
 use crate::app::views::lab::lesson::LessonView;
-use crate::app::views::result::ResultScreen;
-use crate::app::views::result::plans::PlansView;
-use crate::app::views::timeline::TimelineView;
+use crate::app::views::recovery::RecoveryScreen;
+use crate::app::views::recovery::plans::PlansView;
 use crate::app::views::widgets::clipboard;
 use crate::app::views::widgets::focus::{self, element_by_id, focus_by_id, focused_element};
 use crate::app::views::widgets::keyboard::{is_shortcut_key, listen_to_keys};
@@ -43,7 +42,7 @@ use storescope::view_model::layout::timeline;
 use storescope::view_model::navigation::palette::{
     COPY_JSON_BUTTON, COPY_LINK_BUTTON, PaletteAction,
 };
-use storescope::view_model::navigation::route::{Route, View};
+use storescope::view_model::navigation::route::{Route, StoreState, View};
 use storescope::view_model::navigation::sections::PageSection;
 use web_sys::{HtmlElement, KeyboardEvent, KeyboardEventInit};
 use yew::prelude::*;
@@ -61,6 +60,7 @@ pub struct OpenStoreScreenProps {
     pub is_cancelled: bool,
     pub dialog: Option<Dialog>,
     pub set_dialog: Callback<Option<Dialog>>,
+    pub simulate_repair: Callback<Callback<RepairedStore>>,
 }
 
 /// A user action or a worker reply that concerns all the views.
@@ -77,6 +77,8 @@ pub enum Msg {
     Background(BackgroundRunMsg),
     RequestOffsets,
     OffsetsLoaded(Result<PtrEqRc<ConsumerOffsets>, String>),
+    RequestRepaired,
+    Repaired(RepairedStore),
 }
 
 /// The result of a request to copy to the clipboard.
@@ -146,6 +148,8 @@ pub struct OpenStoreScreen {
     /// however many views need them.
     has_requested_offsets: bool,
     consumer_offsets: Option<Result<PtrEqRc<ConsumerOffsets>, String>>,
+    has_requested_repaired: bool,
+    repaired: Option<RepairedStore>,
     /// The timer that starts the background simulations (repair plans and other releases) after the
     /// first render.
     _background_timer: Option<Timeout>,
@@ -168,6 +172,8 @@ impl Component for OpenStoreScreen {
             progress: None,
             has_requested_offsets: false,
             consumer_offsets: None,
+            has_requested_repaired: false,
+            repaired: None,
             _background_timer: schedule_background_jobs(ctx),
             copy: ctx.link().callback(Msg::Copy),
             _keys: listen_to_keys(ctx.link().callback(Msg::Key)),
@@ -191,6 +197,9 @@ impl Component for OpenStoreScreen {
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, _: bool) {
+        if ctx.props().view.route.state == StoreState::Repaired {
+            self.request_repaired_once(ctx);
+        }
         if std::mem::take(&mut self.dialog_needs_focus)
             && let Some(dialog) = ctx.props().dialog
         {
@@ -255,6 +264,14 @@ impl Component for OpenStoreScreen {
                 self.consumer_offsets = Some(offsets);
                 true
             }
+            Msg::RequestRepaired => {
+                self.request_repaired_once(ctx);
+                false
+            }
+            Msg::Repaired(repaired) => {
+                self.repaired = Some(repaired);
+                true
+            }
             Msg::Key(event) if event.key() == "Tab" => {
                 focus::keep_tab_in_dialog(&event);
                 false
@@ -273,6 +290,12 @@ impl Component for OpenStoreScreen {
     fn view(&self, ctx: &Context<Self>) -> Html {
         let props = self.view_props(ctx);
         let current_view = props.loaded.requested_view_or_fallback(props.route.view);
+        // The list of losses has its own choice between the two outcomes.
+        let browses = PageSection::containing(current_view) == Some(PageSection::Browse)
+            && current_view != View::Losses;
+        let repaired = props.after_repair().filter(|_| browses);
+        let key = if repaired.is_some() { "repaired" } else { "" };
+        let shown = repaired.unwrap_or_else(|| props.clone());
         let OpenStoreScreenProps {
             files,
             verification_progress,
@@ -289,8 +312,9 @@ impl Component for OpenStoreScreen {
                     { render_notices(&props, *verification_progress) }
                     { inventory::render_inventory_notice(&props, files) }
                     { render_node_notice(&ctx.props().view, self.is_alone, ctx.link().callback(|_| Msg::ToggleAlone)) }
-                    { render_view_tabs(&props, current_view) }
-                    { self.render_current_view(ctx, props.clone(), current_view) }
+                    { render_repaired_notice(&shown) }
+                    { render_view_tabs(&shown, current_view) }
+                    <><key={key}>{ self.render_current_view(ctx, shown.clone(), current_view) }</></>
                 </main>
                 { render_dialog(ctx, &props) }
                 <ExportDialog view={props} is_open={is_export_open}
@@ -379,6 +403,15 @@ impl OpenStoreScreen {
         });
     }
 
+    fn request_repaired_once(&mut self, ctx: &Context<Self>) {
+        let view = self.view_props(ctx);
+        if !self.has_requested_repaired && view.has_repair() && view.loaded.has_file_contents() {
+            self.has_requested_repaired = true;
+            let reply = ctx.link().callback(Msg::Repaired);
+            ctx.props().simulate_repair.emit(reply);
+        }
+    }
+
     fn view_props(&self, ctx: &Context<Self>) -> ViewProps {
         let view = &ctx.props().view;
         let is_alone = self.is_alone
@@ -391,6 +424,8 @@ impl OpenStoreScreen {
             background: self.background.clone(),
             consumer_offsets: self.consumer_offsets.clone(),
             open_dialog: ctx.props().set_dialog.reform(Some),
+            repaired: self.repaired.clone(),
+            request_repaired: ctx.link().callback(|()| Msg::RequestRepaired),
             request_offsets: ctx.link().callback(|()| Msg::RequestOffsets),
             ..ctx.props().view.clone()
         }
@@ -403,13 +438,13 @@ impl OpenStoreScreen {
             progress: self.progress,
             job_queue: ctx.link().callback(Msg::Background),
         };
-        // Add a heading for screen readers, except in the Timeline and Result views, whose verdict
-        // serves as the heading.
-        let heading = (!matches!(view.screen(), View::Recovery | View::Result))
-            .then(|| props.broker_specific_text(view.title()));
+        // Add a heading for screen readers, except where the verdict serves as the heading.
+        let heading =
+            (view.screen() != View::Result).then(|| props.broker_specific_text(view.title()));
         let content = match view {
-            View::Recovery | View::Report => html! { <TimelineView ..props /> },
-            View::Result | View::Check => html! { <ResultScreen ..props /> },
+            View::Result | View::Recovery | View::Check | View::Report => {
+                html! { <RecoveryScreen ..props /> }
+            }
             // The edited copy stays open until the lesson's own store has been recovered again.
             View::Lesson if !props.loaded.options.has_no_store_edits() => html! {},
             View::Lesson => html! { <LessonView ..props /> },
@@ -490,7 +525,7 @@ fn action_for_key(event: &KeyboardEvent, props: &OpenStoreScreenProps) -> Option
         _ if props.dialog.is_some() => None,
         "c" => Some(copy_action(clipboard::value_to_copy())),
         "C" => Some(copy_action(clipboard::row_to_copy())),
-        // The Timeline zooms out with this key.
+        // The tracks zoom out with this key.
         "s" if element_by_id("timeline").is_some() => None,
         "s" | "S" if props.view.loaded.has_file_contents() => {
             Some(Msg::ToggleDialog(Dialog::Settings))

@@ -1,6 +1,7 @@
-//! What the Timeline's buttons and keys do.
+//! What the buttons and keys of the tracks do.
 
 use super::playback::SPEEDS;
+use super::side::Tab;
 use super::{Msg, TimelineView};
 use crate::app::views::ViewProps;
 use crate::app::views::widgets::keyboard::{is_dialog_open, is_pressed_inside, is_shortcut_key};
@@ -86,7 +87,7 @@ pub fn on_click(ctx: &Context<TimelineView>, command: Command) -> Callback<Mouse
 impl TimelineView {
     /// Runs a command. Returns true if the view changes in a way that the route does not cover.
     pub(super) fn run(&mut self, ctx: &Context<Self>, command: Command) -> bool {
-        let props = ctx.props();
+        let props = &ctx.props().view;
         let (loaded, selected) = (&props.loaded, self.playback.selected);
         let was_playing = self.playback.is_playing();
         let messages = self.playback.messages_in_selected_step(loaded);
@@ -111,7 +112,8 @@ impl TimelineView {
             ),
             Command::Play if was_playing => self.playback.stop(loaded),
             Command::Play => {
-                self.go(props, self.is_final(props).then_some(Navigation::Step(1)));
+                let starts_over = self.is_final(props) || selected == 0;
+                self.go(props, starts_over.then_some(Navigation::Step(1)));
                 self.schedule_tick(ctx);
             }
             Command::GoToDamage => {
@@ -177,6 +179,7 @@ impl TimelineView {
     fn go(&mut self, props: &ViewProps, navigation: Option<Navigation>) {
         self.playback.stop(&props.loaded);
         if let Some(navigation) = navigation {
+            self.tab = Some(Tab::Story);
             props.on_navigate.emit(navigation);
         }
     }
@@ -190,7 +193,7 @@ impl TimelineView {
     /// Shows the next frame and schedules the one after it, or stops at the end. Returns true if
     /// the view must be rendered again.
     pub(super) fn play_next_frame(&mut self, ctx: &Context<Self>) -> bool {
-        let props = ctx.props();
+        let props = &ctx.props().view;
         let Some(navigation) = self.playback.advance(&props.loaded, &self.stops) else {
             self.playback.stop(&props.loaded);
             return true;

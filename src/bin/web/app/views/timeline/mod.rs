@@ -1,64 +1,92 @@
-//! The Timeline section: the tracks, and beside them the story of the recovery. It shows the final
+//! The tracks with their player, and beside them the story of the recovery. They show the final
 //! state until the route names a step.
 
 mod commands;
 mod picture_menu;
 mod playback;
 mod selection;
+mod side;
 mod story;
 mod table;
 mod toolbar;
 mod viewport;
 
-pub use viewport::shown_figure;
+pub use side::steps_title;
+pub use viewport::{route_to_problem, shown_figure};
 
-use super::result::verdict::summary_with_recommendation;
 use super::widgets::keyboard::listen_to_keys;
 use super::widgets::tracks::{Controls, TrackEvent, TracksView};
-use super::{ViewProps, send_query, sentence};
+use super::{ViewProps, sentence};
 use crate::app::query;
 use crate::app::state::PtrEqRc;
 use commands::Command;
 use gloo::events::EventListener;
 use picture_menu::{PictureChoice, PictureMenu};
 use playback::Playback;
+use side::Tab;
 use std::collections::BTreeSet;
+use std::rc::Rc;
+use storescope::facts;
 use storescope::language::keys;
 use storescope::model::replay::sub_steps::{SubStepRange, SubSteps};
 use storescope::model::result::difference::{OutcomeDifference, difference};
 use storescope::view_model::browse::partitions;
 use storescope::view_model::common::steps::StepRow;
-use storescope::view_model::costs::{CostChapter, cost_chapters};
+use storescope::view_model::diagram::pin::Pin;
+use storescope::view_model::diagram::tracks::axis;
 use storescope::view_model::layout::lane_filter::QueueRowFilter;
 use storescope::view_model::layout::story::{Chapter, chapters, main_chapter, stops};
-use storescope::view_model::navigation::route::View;
+use storescope::view_model::navigation::route::{StoreState, View};
+use storescope::view_model::summary::happened::what_happened;
 use storescope::view_model::summary::{Summary, consequence};
 use viewport::Viewport;
 use yew::prelude::*;
 
-/// The component of the Timeline section.
+#[derive(PartialEq, Properties)]
+pub struct TimelineProps {
+    /// The store in the state that is shown.
+    pub view: ViewProps,
+    /// The store without any repair.
+    pub store: ViewProps,
+    pub advice: Rc<Option<Summary>>,
+    pub around: Surroundings,
+}
+
+/// The other parts of the Recovery screen.
+#[derive(PartialEq)]
+pub struct Surroundings {
+    pub header: Html,
+    /// It takes the place of the tracks while it is open.
+    pub check: Option<Html>,
+    pub what_to_do: Html,
+    pub has_something_to_do: bool,
+    /// It is below both tabs.
+    pub footer: Html,
+    /// The number of the selected problem.
+    pub selected: Option<usize>,
+}
+
+/// The component that lays out the Recovery screen of one store, and plays its recovery.
 #[derive(Default)]
 pub struct TimelineView {
     playback: Playback,
     viewport: Viewport,
     chapters: Vec<Chapter>,
-    costs: Vec<CostChapter>,
-    /// True while the story explains the cause of the verdict instead of the selected step.
-    explains_cause: bool,
-    advice: Option<Summary>,
+    /// The tab that the user has chosen since the view last changed.
+    tab: Option<Tab>,
     /// The first step of each unfolded chapter.
     unfolded: BTreeSet<u32>,
     stops: Vec<StepRow>,
-    /// What recovery does and what it loses. It takes a pass over all steps.
-    summary: Html,
+    /// What recovery does. It takes a pass over all steps.
+    happened: Html,
     /// How the steps of the unmodified store correspond to those of an edited copy.
     unmodified_steps: Option<OutcomeDifference>,
     /// The offset under the crosshair, which stays in place while zooming.
     pointed: Option<i64>,
     shows_table: bool,
     shows_consumers: bool,
-    /// The step to which the story was last scrolled, and whether it explained the cause.
-    scrolled_to: (u32, bool),
+    /// The step to which the story was last scrolled.
+    scrolled_to: Option<u32>,
     picture: PictureMenu,
     _key_listener: Option<EventListener>,
 }
@@ -69,16 +97,17 @@ pub enum Msg {
     Key(KeyboardEvent),
     Track(TrackEvent),
     Picture(PictureChoice),
+    Tab(Tab),
     Tick,
     SubSteps(SubStepRange, Result<SubSteps, String>),
 }
 
 impl Component for TimelineView {
     type Message = Msg;
-    type Properties = ViewProps;
+    type Properties = TimelineProps;
 
     fn create(ctx: &Context<Self>) -> Self {
-        let props = ctx.props();
+        let props = &ctx.props().view;
         let outcome = &props.loaded.outcome;
         let mut view = Self {
             unmodified_steps: (props.unmodified.as_ref())
@@ -90,30 +119,35 @@ impl Component for TimelineView {
         if view.shows_consumers {
             props.request_offsets.emit(());
         }
-        view.update_summary(props);
+        view.describe_recovery(props);
         view.follow_route(ctx);
         view
     }
 
-    fn changed(&mut self, ctx: &Context<Self>, old: &ViewProps) -> bool {
-        let new = ctx.props();
+    fn changed(&mut self, ctx: &Context<Self>, old: &TimelineProps) -> bool {
+        let (old, new) = (&old.view, &ctx.props().view);
         if old.loaded != new.loaded {
             self.chapters.clear();
         }
-        if old.loaded != new.loaded
-            || old.language != new.language
-            || old.background != new.background
-            || old.cluster != new.cluster
-            || old.has_own_steps() != new.has_own_steps()
-        {
-            self.update_summary(new);
+        if old.unrepaired.is_some() != new.unrepaired.is_some() {
+            self.playback = self.playback.for_another_recovery();
+            self.unfolded.clear();
+        } else if new.route.state == StoreState::OnDisk {
+            self.playback.stop(&new.loaded);
+        }
+        if old.route.view != new.route.view {
+            self.tab.take_if(|tab| tab.view() != new.route.view);
+        }
+        if old.loaded != new.loaded || old.language != new.language {
+            self.describe_recovery(new);
         }
         self.follow_route(ctx);
         true
     }
 
-    fn rendered(&mut self, _: &Context<Self>, _: bool) {
-        let current = (self.playback.selected, self.explains_cause);
+    fn rendered(&mut self, ctx: &Context<Self>, _: bool) {
+        let shows_story = self.shown_tab(ctx.props()) == Tab::Story;
+        let current = shows_story.then_some(self.playback.selected);
         if self.scrolled_to != current {
             self.scrolled_to = current;
             story::scroll_to_current_step();
@@ -127,11 +161,29 @@ impl Component for TimelineView {
                 event.prevent_default();
                 self.run(ctx, command)
             }),
+            Msg::Track(TrackEvent::Row(action)) if let Some(number) = action.problem() => {
+                let TimelineProps { store, around, .. } = ctx.props();
+                let pins = ctx.props().pins();
+                let pin = pins.iter().find(|pin| pin.number == number);
+                let pin = pin.filter(|_| around.selected != Some(number));
+                self.tab = Some(Tab::WhatToDo);
+                store.navigate_to(route_to_problem(store, pin));
+                true
+            }
+            Msg::Tab(tab) => {
+                let store = &ctx.props().store;
+                self.tab = Some(tab);
+                store.navigate_to(store.route.in_view(tab.view()));
+                true
+            }
             Msg::Track(event) => {
-                self.on_track_event(ctx.props(), event);
+                self.on_track_event(&ctx.props().view, event);
                 false
             }
             Msg::Picture(choice) => {
+                if matches!(choice, PictureChoice::Save(_)) {
+                    ctx.props().store.request_repaired.emit(());
+                }
                 self.picture.choose(choice);
                 true
             }
@@ -145,62 +197,59 @@ impl Component for TimelineView {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let props = ctx.props();
-        let ViewProps {
-            loaded,
-            language,
-            route,
-            ..
-        } = props;
-        let Viewport {
-            log, window, range, ..
-        } = &self.viewport;
-        let offsets = props
-            .consumer_offsets
-            .as_ref()
-            .filter(|_| self.shows_consumers);
-        let controls = Controls {
-            range: *range,
-            filter: row_filter(props),
-            picture: self.picture.request,
-            plans: props
-                .background
-                .plans
-                .clone()
-                .and_then(Result::ok)
-                .filter(|_| props.has_own_steps()),
+        let TimelineProps { view, around, .. } = ctx.props();
+        let Viewport { log, window, .. } = &self.viewport;
+        let input = view.loaded.diagram_input(view.language);
+        let has_stage = around.check.is_some() || axis::has_log(&input);
+        let shown = match view.state() {
+            StoreState::Repaired if view.unrepaired.is_none() => StoreState::Started,
+            state => state,
         };
-        let offsets_error = offsets.and_then(|offsets| offsets.as_ref().err());
-        let error = offsets_error
-            .map(String::as_str)
-            .or(self.playback.sub_step_error());
-        let state = (!self.is_final(props)).then(|| PtrEqRc::new(self.playback.now.clone()));
         html! {
-            <div class="recovery" id="timeline" data-step={self.playback.selected.to_string()}
-                data-of={loaded.step_count().to_string()} data-final={state.is_none().to_string()}
-                data-log={log.clone()} data-from={window.map(|(from, _)| from.to_string())}
-                data-to={window.map(|(_, to)| to.to_string())}>
-                { self.render_toolbar(ctx) }
-                <section class="stage" aria-label={language.text(keys::TIMELINE_LABEL)}>
-                    if self.shows_table {
-                        { table::render_table(self, props) }
+            <div class={classes!("recovery", (!has_stage).then_some("without-log"))} id="result">
+                <div class="main-column" id="timeline" data-step={self.playback.selected.to_string()}
+                    data-of={view.loaded.step_count().to_string()} data-final={self.is_final(view).to_string()}
+                    data-shown-state={shown.id()} data-log={log.clone()}
+                    data-from={window.map(|(from, _)| from.to_string())} data-to={window.map(|(_, to)| to.to_string())}>
+                    { around.header.clone() }
+                    if let Some(check) = around.check.clone() {
+                        <div class="stage">{ check }</div>
+                    } else if has_stage {
+                        { self.render_toolbar(ctx) }
+                        { self.render_stage(ctx) }
                     } else {
-                        <TracksView id="map" loaded={loaded.clone()} language={*language}
-                            queries={props.queries.clone()} {state} log={log.clone()}
-                            window={*window} chosen={route.place.clone()} controls={Some(controls)}
-                            groups={offsets.and_then(|offsets| offsets.clone().ok())} fills_height=true
-                            pins={self.advice.as_ref().map(|it| it.pins.clone()).unwrap_or_default()}
-                            on_event={ctx.link().callback(Msg::Track)} />
+                        <p id="happened">{ self.happened.clone() }</p>
                     }
-                    if let Some(error) = error {
-                        <p class="problem-inline" role="status">{ error }</p>
-                    }
-                    { self.render_details(ctx) }
-                    { self.render_unmodified(props) }
-                </section>
-                { self.render_story(ctx) }
+                </div>
+                { self.render_side(ctx) }
             </div>
         }
+    }
+}
+
+impl TimelineProps {
+    fn pins(&self) -> &[Pin] {
+        self.advice.as_ref().as_ref().map_or(&[], |it| &it.pins)
+    }
+
+    /// Returns true while a repair is advised whose simulation has not arrived.
+    fn awaits_repair(&self) -> bool {
+        let store = &self.store;
+        store.repaired.is_none() && store.has_repair() && store.loaded.has_file_contents()
+    }
+
+    /// Says why the tracks lack the repaired startup, although it is wanted.
+    fn describe_absent_repair(&self) -> Option<String> {
+        let (store, language) = (&self.store, self.store.language);
+        let key = match &store.repaired {
+            Some(Ok(_)) => return None,
+            Some(Err(why)) => {
+                return Some(language.plain(keys::STATE_FAILED, &facts! { why = why }));
+            }
+            None if store.loaded.has_file_contents() => keys::STATE_WORKING,
+            None => keys::STATE_NOT_IN_CAPSULE,
+        };
+        (store.state() == StoreState::Repaired).then(|| language.text(key).to_owned())
     }
 }
 
@@ -210,17 +259,89 @@ fn row_filter(props: &ViewProps) -> QueueRowFilter {
 
 impl TimelineView {
     fn is_final(&self, props: &ViewProps) -> bool {
-        props.requested_step().is_none() || self.playback.is_at_end(&props.loaded)
+        props.route.state != StoreState::OnDisk
+            && (props.requested_step().is_none() || self.playback.is_at_end(&props.loaded))
     }
 
-    fn update_summary(&mut self, props: &ViewProps) {
-        self.advice = summary_with_recommendation(props);
-        self.summary = toolbar::render_summary(props, self.advice.as_ref());
+    fn describe_recovery(&mut self, props: &ViewProps) {
+        let happened = what_happened(&props.loaded.outcome, props.language);
+        self.happened = happened.iter().map(sentence::render_sentence).collect();
+    }
+
+    /// Renders the tracks or their table, between what they show and what is selected on them.
+    fn render_stage(&self, ctx: &Context<Self>) -> Html {
+        let props = &ctx.props().view;
+        let offsets = props
+            .consumer_offsets
+            .as_ref()
+            .filter(|_| self.shows_consumers);
+        let offsets_error = offsets.and_then(|offsets| offsets.as_ref().err());
+        let error = offsets_error
+            .map(String::as_str)
+            .or(self.playback.sub_step_error());
+        html! {
+            <section class="stage" aria-label={props.language.text(keys::TIMELINE_LABEL)}>
+                if let Some(why) = ctx.props().describe_absent_repair() {
+                    <p id="absent-state" class="notice edited" role="status">{ why }</p>
+                }
+                <p id="happened">
+                    if props.route.state == StoreState::OnDisk {
+                        { props.language.text(keys::STATE_ABOUT_ON_DISK) }
+                    } else {
+                        { self.happened.clone() }
+                    }
+                </p>
+                if self.shows_table {
+                    { table::render_table(self, props) }
+                } else {
+                    { self.render_tracks(ctx) }
+                }
+                if let Some(error) = error {
+                    <p class="problem-inline" role="status">{ error }</p>
+                }
+                { self.render_details(ctx) }
+                { self.render_unmodified(props) }
+            </section>
+        }
+    }
+
+    fn render_tracks(&self, ctx: &Context<Self>) -> Html {
+        let TimelineProps {
+            view,
+            store,
+            around,
+            ..
+        } = ctx.props();
+        let plans = store.background.plans.clone().and_then(Result::ok);
+        let repaired = store.repaired.clone().and_then(Result::ok);
+        let controls = Controls {
+            range: self.viewport.range,
+            filter: row_filter(view),
+            // A picture has both outcomes, so it waits for the second.
+            picture: (self.picture.request).filter(|_| !ctx.props().awaits_repair()),
+            plans: plans.filter(|_| store.has_own_steps()),
+            unrepaired: store.loaded.clone(),
+            repaired: repaired.filter(|_| store.has_repair()),
+        };
+        let offsets = view.consumer_offsets.clone().and_then(Result::ok);
+        let state = (!self.is_final(view)).then(|| PtrEqRc::new(self.playback.now.clone()));
+        let pins = match view.unrepaired {
+            Some(_) => Pin::after_repair(ctx.props().pins()),
+            None => ctx.props().pins().to_vec(),
+        };
+        html! {
+            <TracksView id="map" loaded={view.loaded.clone()} language={view.language}
+                queries={view.queries.clone()} {state} log={self.viewport.log.clone()}
+                window={self.viewport.drawn_window(view)} chosen={view.route.place.clone()}
+                controls={Some(controls)} groups={offsets.filter(|_| self.shows_consumers)}
+                fills_height=true {pins} selected={around.selected}
+                on_event={ctx.link().callback(Msg::Track)} />
+        }
     }
 
     /// Moves to the partition and the step that the route names.
     fn follow_route(&mut self, ctx: &Context<Self>) {
-        let props = ctx.props();
+        let props = &ctx.props().view;
         let ViewProps { loaded, route, .. } = props;
         let outcome = &loaded.outcome;
         let previous = std::mem::replace(&mut self.viewport, Viewport::of(props));
@@ -233,19 +354,22 @@ impl TimelineView {
             .partitions
             .iter()
             .find(|fate| Some(&fate.name) == route.partition.as_ref());
+        if route.state == StoreState::OnDisk {
+            return self.playback.seek_to_disk(loaded);
+        }
         let wanted = props
             .requested_step()
             .or_else(|| partitions::deciding_step(outcome, chosen?))
             .or_else(|| loaded.step_to_watch());
         let main = main_chapter(&self.chapters).map(|chapter| chapter.key_step);
         let step = wanted.or(main).unwrap_or(loaded.deciding_step);
-        let input = loaded.diagram_input(props.language);
-        self.costs = cost_chapters(&input, &self.chapters, self.advice.as_ref());
-        self.explains_cause = wanted.is_none() && self.costs.iter().any(|it| it.opens_story);
         let request = |range| {
-            send_query(ctx, query::SubStepsOf { range }, move |reply| {
-                Msg::SubSteps(range, reply)
-            })
+            let link = ctx.link().clone();
+            props
+                .queries
+                .send(query::SubStepsOf { range }, move |reply| {
+                    link.send_message(Msg::SubSteps(range, reply))
+                })
         };
         self.playback.seek(loaded, step, route.inside, &request);
     }

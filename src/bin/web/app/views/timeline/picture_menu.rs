@@ -1,4 +1,4 @@
-//! The menu that saves the Timeline as a picture.
+//! The menu that saves the tracks as a picture.
 
 use crate::app::views::widgets::focus::{close_menu, close_menu_on_escape};
 use crate::app::views::widgets::tracks::{PictureFormat, PictureRequest};

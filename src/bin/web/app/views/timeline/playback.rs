@@ -9,7 +9,7 @@
 use crate::app::state::LoadedStore;
 use gloo::timers::callback::Timeout;
 use std::collections::VecDeque;
-use storescope::model::replay::map::StoreStateAtStep;
+use storescope::model::replay::map::{LaneKind, RebuiltAndTruncatedCounts, StoreStateAtStep};
 use storescope::model::replay::sub_steps::{RunOfMessages, SubStepRange, SubSteps};
 use storescope::view_model::common::steps::{self, StepRow};
 use storescope::view_model::layout::animation::{self, Frame, GROWTH_MS};
@@ -73,6 +73,14 @@ impl Default for Playback {
 }
 
 impl Playback {
+    /// Returns a stopped player with the same speed.
+    pub fn for_another_recovery(&self) -> Self {
+        Self {
+            speed_index: self.speed_index,
+            ..Self::default()
+        }
+    }
+
     /// Moves to the state after `step`, or to `offset_in_step` if the step reads several messages.
     /// `requester` asks a worker for the sub-steps in a range of the log.
     pub fn seek(
@@ -95,6 +103,35 @@ impl Playback {
             self.offset_in_step = None;
             self.now = self.state_in_current_frame(loaded);
         }
+    }
+
+    /// Moves to before the first step. The queues and the index are as long as recovery finds them.
+    pub fn seek_to_disk(&mut self, loaded: &LoadedStore) {
+        let at = |step| loaded.replay.at(&loaded.outcome.trace, step);
+        let steps = &loaded.outcome.trace.steps;
+        let before_change = |counts: fn(&StoreStateAtStep) -> RebuiltAndTruncatedCounts| {
+            let unchanged =
+                steps.partition_point(|it| counts(&at(it.number)) == Default::default());
+            let last = unchanged.checked_sub(1).and_then(|index| steps.get(index));
+            at(last.map_or(0, |step| step.number))
+        };
+        let mut state = at(0);
+        if !loaded.outcome.broker.has_partitions() {
+            let queues = before_change(|state| state.of_queues);
+            let index = before_change(|state| state.of_index);
+            for (number, lane) in loaded.outcome.map.lanes.iter().enumerate() {
+                let found = match lane.kind {
+                    LaneKind::Queue => queues.lanes.get(number),
+                    LaneKind::Index => index.lanes.get(number),
+                    _ => None,
+                };
+                if let Some((shown, found)) = state.lanes.get_mut(number).zip(found) {
+                    shown.clone_from(found);
+                }
+            }
+        }
+        (self.selected, self.offset_in_step) = (0, None);
+        (self.before, self.now) = (state.clone(), state);
     }
 
     /// Returns the interpolated state while the selected step is animated, and otherwise the state

@@ -21,7 +21,7 @@ use yew::prelude::*;
 
 impl TimelineView {
     pub(super) fn render_details(&self, ctx: &Context<Self>) -> Html {
-        let props = ctx.props();
+        let props = &ctx.props().view;
         let ViewProps {
             route, language, ..
         } = props;
@@ -81,8 +81,9 @@ fn render_sample_description(props: &ViewProps) -> Option<Html> {
         let text = render_with_glossary_tooltips(&text, &props.broker_glossary());
         html! { <p><b>{ language.text(heading) }</b>{ " " }{ text }</p> }
     });
-    let applies =
-        stories::is_sample_with_explanation(&loaded.source) && loaded.options.has_no_store_edits();
+    let applies = stories::is_sample_with_explanation(&loaded.source)
+        && loaded.options.has_no_store_edits()
+        && props.unrepaired.is_none();
     applies.then(|| html! { <div id="story">{ for paragraphs }</div> })
 }
 

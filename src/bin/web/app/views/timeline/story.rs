@@ -14,7 +14,6 @@ use storescope::language::{Sentence, keys, numbers};
 use storescope::model::Step;
 use storescope::view_model::common::steps;
 use storescope::view_model::compare::side_by_side::describe_rule_releases;
-use storescope::view_model::costs::CostChapter;
 use storescope::view_model::layout::story::Chapter;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
@@ -28,33 +27,11 @@ impl TimelineView {
         let chapters = (1..)
             .zip(&self.chapters)
             .map(|(number, chapter)| self.render_chapter(ctx, number, chapter));
-        html! {
-            <aside class="chapters" aria-labelledby="steps-head">
-                <h2 id="steps-head">{ ctx.props().language.text(keys::STEPS_HEAD) }</h2>
-                <div id="steps">
-                    <ol>{ for chapters }</ol>
-                    if !self.costs.is_empty() {
-                        <h2>{ ctx.props().language.text(keys::COSTS_HEAD) }</h2>
-                        <ul id="costs">{ for self.costs.iter().map(|it| self.render_cost(it)) }</ul>
-                    }
-                </div>
-            </aside>
-        }
-    }
-
-    fn render_cost(&self, chapter: &CostChapter) -> Html {
-        let is_current = self.explains_cause && chapter.opens_story;
-        html! {
-            <li class={classes!("chapter", "cost", is_current.then_some("current current-lost"))}
-                data-lost={chapter.lost.to_string()}>
-                <b aria-current={is_current.then_some("step")}>{ &chapter.title }</b>
-                <p>{ render_sentence(&chapter.detail) }</p>
-            </li>
-        }
+        html! { <ol>{ for chapters }</ol> }
     }
 
     fn render_chapter(&self, ctx: &Context<Self>, number: u32, chapter: &Chapter) -> Html {
-        let props = ctx.props();
+        let props = &ctx.props().view;
         let (outcome, language, selected) = (
             &props.loaded.outcome,
             props.language,
@@ -62,7 +39,7 @@ impl TimelineView {
         );
         let is_unfolded = self.unfolded.contains(&chapter.first);
         let explained = steps::step(&outcome.trace, selected)
-            .filter(|_| chapter.contains(selected) && !is_unfolded && !self.explains_cause);
+            .filter(|_| chapter.contains(selected) && !is_unfolded);
         let title = Sentence::plain(&format!("{number}.")).then(chapter.title(outcome, language));
         let step_count = chapter.last - chapter.first + 1;
         let is_later = chapter.first > selected && !self.is_final(props);
@@ -86,7 +63,7 @@ impl TimelineView {
 
     /// Renders the page of a chapter's steps that has the selected one, or else its first page.
     fn render_steps(&self, ctx: &Context<Self>, chapter: &Chapter) -> Html {
-        let props = ctx.props();
+        let props = &ctx.props().view;
         let (language, selected) = (props.language, self.playback.selected);
         let earlier = if chapter.contains(selected) {
             (selected - chapter.first) / PAGE_STEPS * PAGE_STEPS
@@ -204,7 +181,7 @@ fn highlight(props: &ViewProps, explained: Option<&Step>) -> Option<String> {
 
 fn render_link(ctx: &Context<TimelineView>, step: u32, text: &Sentence, is_current: bool) -> Html {
     html! {
-        <a href={format!("#{}", ctx.props().route.at_step(step).fragment())}
+        <a href={format!("#{}", ctx.props().view.route.at_step(step).fragment())}
             data-step={step.to_string()} aria-current={is_current.then_some("step")}
             onclick={on_click(ctx, Command::Step(step))}>
             { render_sentence(text) }

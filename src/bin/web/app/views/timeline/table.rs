@@ -6,6 +6,7 @@ use storescope::facts;
 use storescope::language::{Language, keys, numbers};
 use storescope::model::replay::map::LaneKind;
 use storescope::view_model::layout::map_table::{self, FileLine, LaneLine, MarkLine};
+use storescope::view_model::navigation::route::StoreState;
 use yew::prelude::*;
 
 /// The number of columns that a row across the entire table spans.
@@ -30,7 +31,8 @@ const QUEUE_COLUMNS: [&str; 5] = [
 /// Renders the offsets, files and queues at the selected step.
 pub fn render_table(timeline: &TimelineView, props: &ViewProps) -> Html {
     let (loaded, language, playback) = (&props.loaded, props.language, &timeline.playback);
-    let (step, before, now) = match props.requested_step() {
+    let on_disk = (props.route.state == StoreState::OnDisk).then_some(0);
+    let (step, before, now) = match on_disk.or(props.requested_step()) {
         Some(step) => (step, &playback.before, &playback.now),
         None => (
             loaded.step_count(),

@@ -1,68 +1,26 @@
-//! The bar above the tracks: the player, what recovery does and loses, and the menu of options.
+//! The bar above the tracks: the switch of states, the player, and the menu of options.
 
 use super::commands::{Command, on_click};
 use super::playback::SPEEDS;
 use super::{Msg, TimelineView, row_filter};
-use crate::app::views::result::verdict::headline_without_advice;
 use crate::app::views::widgets::focus::close_menu_on_escape;
 use crate::app::views::widgets::form::{input_value, select_value};
 use crate::app::views::widgets::icon_button::render_icon_button;
-use crate::app::views::{ViewProps, icons, sentence};
-use storescope::facts;
+use crate::app::views::widgets::state_switch::StateSwitch;
+use crate::app::views::{ViewProps, icons};
 use storescope::language::keys;
-use storescope::view_model::Tone;
-use storescope::view_model::cluster::advice::replica_advice;
 use storescope::view_model::diagram::tracks::axis;
 use storescope::view_model::layout::lane_filter::{QueueRowFilter, QueueSortOrder};
 use storescope::view_model::layout::selection::StepMove;
 use storescope::view_model::navigation::route::{Navigation, View};
-use storescope::view_model::results::reconcile::total_of_lost_column;
-use storescope::view_model::summary::Summary;
-use storescope::view_model::summary::happened::what_happened;
 use yew::prelude::*;
-
-/// Renders what recovery does, and the number of lost messages. Where one number would not tell the
-/// result, the headline of the Result section takes its place.
-pub fn render_summary(props: &ViewProps, summary: Option<&Summary>) -> Html {
-    let (outcome, language) = (&props.loaded.outcome, props.language);
-    let lost = props
-        .repair_plans()
-        .and_then(|plans| total_of_lost_column(outcome, plans));
-    let of_cluster = props
-        .comparison()
-        .map(|nodes| replica_advice(nodes, language));
-    let (tone, verdict) = match (summary, lost) {
-        _ if let Some(advice) = &of_cluster => (advice.tone, advice.headline.to_string()),
-        (Some(_), Some(lost)) if !props.loaded.starts_in_the_past() => {
-            let input = props.loaded.diagram_input(language);
-            (
-                Tone::Lost,
-                input.phrase(keys::TRACKS_WILL_LOSE, &facts! { n = lost }),
-            )
-        }
-        (Some(summary), _) => (summary.tone, summary.headline.to_string()),
-        (None, _) => (Tone::Plain, headline_without_advice(props).to_string()),
-    };
-    let action = of_cluster
-        .map(|advice| advice.action.as_str())
-        .or(summary.map(|summary| summary.action.as_str()));
-    html! {
-        <>
-            <p id="happened">
-                { what_happened(outcome, language).as_ref().map(sentence::render_sentence) }
-            </p>
-            <div id={action.map(|_| "advice")} data-action={action} class="outcome">
-                <h1 id="verdict" class={format!("tone-{}", tone.id())}>{ verdict }</h1>
-            </div>
-        </>
-    }
-}
 
 impl TimelineView {
     pub(super) fn render_toolbar(&self, ctx: &Context<Self>) -> Html {
+        let store = &ctx.props().store;
         let ViewProps {
             loaded, language, ..
-        } = ctx.props();
+        } = store;
         let step_button = |id, key, icon, movement| {
             render_icon_button(
                 id,
@@ -97,6 +55,9 @@ impl TimelineView {
         );
         html! {
             <div class="timeline-tools">
+                <StateSwitch route={store.route.clone()} state={store.state()} has_repair={store.has_repair()}
+                    is_past={store.loaded.starts_in_the_past()} language={*language}
+                    on_navigate={store.on_navigate.clone()} />
                 <button id="play" class="primary" data-playing={is_playing.to_string()}
                     onclick={on_click(ctx, Command::Play)}>
                     { icon }{ language.text(play_key) }
@@ -106,7 +67,6 @@ impl TimelineView {
                 <button id="to-damage" onclick={on_click(ctx, Command::GoToDamage)}>
                     { language.text(target_key) }
                 </button>
-                { self.summary.clone() }
                 if !self.shows_table {
                     { self.picture.render(*language, &ctx.link().callback(Msg::Picture)) }
                 }
@@ -116,7 +76,7 @@ impl TimelineView {
     }
 
     fn render_menu(&self, ctx: &Context<Self>) -> Html {
-        let props = ctx.props();
+        let props = &ctx.props().view;
         let (language, filter) = (props.language, row_filter(props));
         let edit_filter = |edit: fn(&mut QueueRowFilter, &Event)| {
             let filter = filter.clone();

@@ -5,8 +5,9 @@ use crate::app::views::ViewProps;
 use crate::app::views::widgets::tracks::TrackEvent;
 use storescope::report::Figure;
 use storescope::view_model::common::scale::{pan_window, window_around, zoom_window};
-use storescope::view_model::diagram::DiagramClickAction;
+use storescope::view_model::diagram::pin::Pin;
 use storescope::view_model::diagram::tracks::axis;
+use storescope::view_model::diagram::{DiagramClickAction, DiagramInput};
 use storescope::view_model::layout::selection::{log_offset_of, step_location};
 use storescope::view_model::navigation::route::{Navigation, Route, View};
 
@@ -22,9 +23,16 @@ pub struct Viewport {
     pub range: Option<(i64, i64)>,
 }
 
+/// Returns the recovery that decides which offsets of which log are shown. It is the same in every
+/// state, so that the reader sees only what the repair changes.
+fn axis_input(props: &ViewProps) -> DiagramInput<'_> {
+    let unrepaired = props.unrepaired.as_ref().unwrap_or(&props.loaded);
+    unrepaired.diagram_input(props.language)
+}
+
 impl Viewport {
     pub fn of(props: &ViewProps) -> Self {
-        let (route, input) = (&props.route, props.loaded.diagram_input(props.language));
+        let (route, input) = (&props.route, axis_input(props));
         let named = route
             .partition
             .as_deref()
@@ -37,7 +45,7 @@ impl Viewport {
             .requested_step()
             .filter(|step| *step < props.loaded.step_count())
             .and_then(|step| {
-                (input.outcome.partitions.iter()).find(|fate| {
+                (props.loaded.outcome.partitions.iter()).find(|fate| {
                     fate.steps
                         .is_some_and(|(first, last)| (first..=last).contains(&step))
                 })
@@ -53,6 +61,14 @@ impl Viewport {
             window: offsets(route.zoom),
             range: offsets(route.range),
         }
+    }
+
+    /// Returns the window for the tracks. Without one, they choose that of their own recovery.
+    pub fn drawn_window(&self, props: &ViewProps) -> Option<(i64, i64)> {
+        let own = props.loaded.diagram_input(props.language);
+        let shared = axis::default_window(&axis_input(props), &self.log);
+        let differs = shared != axis::default_window(&own, &self.log);
+        self.window.or(differs.then_some(shared))
     }
 
     /// Returns the current route with the shown partition and its offsets spelled out.
@@ -77,7 +93,7 @@ impl Viewport {
 
     /// Returns the offsets of the entire log, and the visible ones.
     fn extents(&self, props: &ViewProps) -> [(i64, i64); 2] {
-        let input = props.loaded.diagram_input(props.language);
+        let input = axis_input(props);
         [
             axis::extent(&input, &self.log),
             self.window
@@ -87,7 +103,7 @@ impl Viewport {
 
     /// Returns the offsets at which damage begins, or else the end of the log.
     fn landmarks(&self, props: &ViewProps) -> Vec<i64> {
-        let input = props.loaded.diagram_input(props.language);
+        let input = axis_input(props);
         let mut offsets = axis::damage_offsets(&input, &self.log);
         if offsets.is_empty() {
             offsets.extend(axis::log_end(&input, &self.log));
@@ -107,7 +123,7 @@ impl Viewport {
             route,
             ..props.clone()
         };
-        let (target, input) = (Self::of(props), props.loaded.diagram_input(props.language));
+        let (target, input) = (Self::of(props), axis_input(props));
         let around = |offset| axis::window_of_messages(&input, &target.log, offset);
         let windows: Vec<_> = target.landmarks(props).into_iter().map(around).collect();
         let current = windows
@@ -141,7 +157,7 @@ impl Viewport {
     }
 }
 
-/// Returns what the Timeline shows for the current route, for a report.
+/// Returns what the tracks show for the current route, for a report.
 pub fn shown_figure(props: &ViewProps) -> Figure {
     let Viewport { log, window, .. } = Viewport::of(props);
     let partitions = &props.loaded.outcome.partitions;
@@ -153,26 +169,27 @@ pub fn shown_figure(props: &ViewProps) -> Figure {
     }
 }
 
-impl TimelineView {
-    /// Shows the final state at a problem.
-    fn go_to_problem(&self, props: &ViewProps, number: usize) {
-        let input = props.loaded.diagram_input(props.language);
-        let mut pins = self.advice.iter().flat_map(|advice| &advice.pins);
-        if let Some(pin) = pins.find(|pin| pin.number == number)
-            && let Some(log) = pin.log(&input)
-        {
-            props.navigate_to(Route {
-                partition: (!log.is_empty()).then(|| log.to_owned()),
-                zoom: pin.window(&input),
-                step: None,
-                inside: None,
-                place: None,
-                range: None,
-                ..props.route.clone()
-            });
-        }
+/// Returns the route that selects a problem and shows it from close up, or that deselects any.
+pub fn route_to_problem(props: &ViewProps, pin: Option<&Pin>) -> Route {
+    let input = props.loaded.diagram_input(props.language);
+    let number = pin.map(|pin| pin.number.to_string());
+    // A link to a finding selects its problem too.
+    let route = (props.route)
+        .navigate(Navigation::Filter(View::Check, String::new()))
+        .navigate(Navigation::Filter(View::Result, number.unwrap_or_default()));
+    let log = pin.and_then(|pin| pin.log(&input));
+    Route {
+        partition: log.filter(|log| !log.is_empty()).map(str::to_owned),
+        zoom: pin.and_then(|pin| pin.window(&input)),
+        step: None,
+        inside: None,
+        place: None,
+        range: None,
+        ..route
     }
+}
 
+impl TimelineView {
     pub(super) fn on_track_event(&mut self, props: &ViewProps, event: TrackEvent) {
         let viewport = &self.viewport;
         let filter_rows = |text| {
@@ -212,12 +229,11 @@ impl TimelineView {
                 place,
                 ..viewport.route(props)
             }),
-            TrackEvent::Row(action) if let Some(number) = action.problem() => {
-                self.go_to_problem(props, number)
-            }
-            TrackEvent::Row(DiagramClickAction::Open(name)) if !viewport.log.is_empty() => {
-                props.navigate_to(props.route.at_partition(name))
-            }
+            TrackEvent::Row(DiagramClickAction::Open(name)) if !viewport.log.is_empty() => props
+                .navigate_to(Route {
+                    view: props.route.view,
+                    ..props.route.at_partition(name)
+                }),
             TrackEvent::Row(DiagramClickAction::Open(topic)) => filter_rows(format!("{topic}/")),
             TrackEvent::Row(DiagramClickAction::Pin(queue)) => {
                 let mut filter = row_filter(props);

@@ -18,6 +18,7 @@ pub mod play_button;
 pub mod recovery_player;
 pub mod release_picker;
 pub mod scroll;
+pub mod state_switch;
 pub mod svg;
 pub mod table_head;
 pub mod table_screen;

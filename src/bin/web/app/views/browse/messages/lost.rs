@@ -531,8 +531,8 @@ fn totals(view: &ViewProps) -> Option<LossCount> {
 }
 
 /// Directs a query at the list that the filter chooses.
-fn of_list<Q>(query: Q, view: &ViewProps) -> query::OfLosses<Q> {
-    query::OfLosses {
+fn of_list<Q>(query: Q, view: &ViewProps) -> query::AfterRepair<Q> {
+    query::AfterRepair {
         query,
         is_after_repair: filter::is_after_steps(view),
     }

@@ -1,4 +1,4 @@
-//! Shows the library's tracks, and fetches the messages that they need. Result, the Timeline, the
+//! Shows the library's tracks, and fetches the messages that they need. The Recovery screen, the
 //! lessons, the lab and the start page all use this component.
 
 pub mod picture;
@@ -14,15 +14,17 @@ use crate::app::query_sender::QuerySender;
 use crate::app::state::{LoadedStore, PtrEqRc};
 use gloo::events::{EventListener, EventListenerOptions};
 use pointer::Drag;
+use std::rc::Rc;
 use storescope::capsule::describe_read_error;
 use storescope::contents::consumer_offsets::ConsumerOffsets;
 use storescope::contents::log_records::{LogWindow, WindowRequest};
+use storescope::contents::repaired::RepairedStartup;
 use storescope::facts;
 use storescope::language::{Language, keys};
 use storescope::model::Location;
 use storescope::model::replay::map::StoreStateAtStep;
 use storescope::model::result::plan::Plan;
-use storescope::report::{PictureOptions, saved_picture};
+use storescope::report::{PictureOptions, saved_outcomes};
 use storescope::store::ReadError;
 use storescope::view_model::diagram::pin::{Pin, Pins};
 use storescope::view_model::diagram::tracks::readout::Readout;
@@ -62,9 +64,6 @@ pub struct TracksProps {
     /// The number of the selected problem.
     #[prop_or_default]
     pub selected: Option<usize>,
-    /// True to leave out the details of how recovery works.
-    #[prop_or_default]
-    pub is_summary: bool,
     /// True to leave out the checkpoint and the index.
     #[prop_or_default]
     pub is_basic: bool,
@@ -85,6 +84,9 @@ pub struct Controls {
     pub picture: Option<PictureRequest>,
     /// The plans give a saved picture its verdict.
     pub plans: Option<PtrEqRc<Vec<Plan>>>,
+    /// The two outcomes of a saved picture. The tracks show one of them.
+    pub unrepaired: PtrEqRc<LoadedStore>,
+    pub repaired: Option<PtrEqRc<LoadedStore>>,
 }
 
 /// What the user does on the tracks.
@@ -134,6 +136,8 @@ pub struct TracksView {
     /// True while another worker reads the times of the axis.
     awaits_times: bool,
     error: Option<ReadError>,
+    /// The latest request for a picture that has been carried out.
+    saved: Option<PictureRequest>,
     save_error: Option<String>,
     crosshair: Option<(f64, f64)>,
     drag: Option<Drag>,
@@ -149,8 +153,11 @@ impl Component for TracksView {
     type Message = Msg;
     type Properties = TracksProps;
 
-    fn create(_: &Context<Self>) -> Self {
-        Self::default()
+    fn create(ctx: &Context<Self>) -> Self {
+        Self {
+            saved: (ctx.props().controls.as_ref()).and_then(|controls| controls.picture),
+            ..Self::default()
+        }
     }
 
     fn changed(&mut self, ctx: &Context<Self>, old: &TracksProps) -> bool {
@@ -158,19 +165,15 @@ impl Component for TracksView {
         if old.loaded != ctx.props().loaded {
             self.requested = Default::default();
         }
+        if !Rc::ptr_eq(&old.loaded.replay, &ctx.props().loaded.replay) {
+            (self.picture_records, self.crosshair_records) = (None, None);
+        }
         self.draw(ctx.props());
-        let requested = |props: &TracksProps| props.controls.as_ref()?.picture;
-        if let Some(request) = requested(ctx.props()).filter(|new| Some(*new) != requested(old)) {
-            let input = ctx.props().loaded.diagram_input(ctx.props().language);
-            let options = self.options(ctx.props(), &input);
-            let plans = (ctx.props().controls.as_ref()).and_then(|it| it.plans.as_deref());
-            let picture = PictureOptions {
-                with_names: request.with_names,
-                plans: plans.map(Vec::as_slice),
-                is_past: ctx.props().loaded.starts_in_the_past(),
-                made_ms: Some(js_sys::Date::now() as i64),
-            };
-            let svg = saved_picture(&input, &options, &picture);
+        if let Some(controls) = &ctx.props().controls
+            && let Some(request) = controls.picture
+            && self.saved.replace(request) != Some(request)
+        {
+            let svg = self.picture_of(ctx.props(), controls, request);
             (ctx.link()).send_future(async move {
                 Msg::Saved(picture::save(svg, request.format, "storescope-timeline").await)
             });
@@ -301,10 +304,10 @@ impl TracksView {
             all: &props.pins,
             selected: props.selected,
         };
-        let draw = match props.is_summary {
-            _ if props.is_basic => tracks::draw_log_and_queues,
-            true => tracks::draw_summary,
-            false => tracks::draw_with_pins,
+        let draw = if props.is_basic {
+            tracks::draw_log_and_queues
+        } else {
+            tracks::draw_with_pins
         };
         self.tracks = (options.width > 0.0).then(|| draw(&input, &options, pins));
     }
@@ -334,6 +337,33 @@ impl TracksView {
             width: width - MARGIN,
             height: props.fills_height.then_some(height),
         }
+    }
+
+    /// Draws the unrepaired startup as the tracks show it, and below it the repaired one.
+    fn picture_of(
+        &self,
+        props: &TracksProps,
+        controls: &Controls,
+        request: PictureRequest,
+    ) -> String {
+        let store = &controls.unrepaired;
+        let input = store.diagram_input(props.language);
+        let mut options = self.options(props, &input);
+        if *store != props.loaded {
+            (options.state, options.is_final) = (&store.replay.last, true);
+            options.records = None;
+        }
+        let repaired = controls.repaired.as_ref().map(|repaired| RepairedStartup {
+            outcome: repaired.outcome.clone(),
+            losses: repaired.diagram.losses().clone(),
+        });
+        let picture = PictureOptions {
+            with_names: request.with_names,
+            plans: controls.plans.as_deref().map(Vec::as_slice),
+            is_past: store.starts_in_the_past(),
+            made_ms: Some(js_sys::Date::now() as i64),
+        };
+        saved_outcomes(&input, repaired, &options, &picture)
     }
 
     /// Returns the records under the crosshair, if they have been read.

@@ -1,5 +1,7 @@
-//! The Result of several nodes, from their stores or their summary files.
+//! The Recovery screen of several nodes, from their stores or their summary files.
 
+use super::super::timeline::steps_title;
+use super::super::widgets::state_switch::StateSwitch;
 use super::super::widgets::svg::{DiagramInteraction, render_diagram};
 use super::super::widgets::width_observer::use_width;
 use super::super::{ViewProps, sentence};
@@ -11,11 +13,10 @@ use storescope::contents::replicas::ReplicaComparison;
 use storescope::facts;
 use storescope::language::{Language, keys};
 use storescope::model::result::advice::AdvisedAction;
-use storescope::view_model::cluster::advice::replica_advice;
 use storescope::view_model::compare::replicas;
 use storescope::view_model::diagram;
-use storescope::view_model::navigation::route::{Navigation, Route};
-use storescope::view_model::summary::Summary;
+use storescope::view_model::navigation::route::{Navigation, Route, StoreState};
+use storescope::view_model::summary::{DescribedStep, Summary};
 use yew::prelude::*;
 
 /// The maximum number of rows in the table. The `storescope replicas` command prints them all.
@@ -27,12 +28,12 @@ pub(super) fn render_all_nodes(view: &ViewProps) -> Option<Html> {
         return Some(render_progress(view.language));
     }
     let props = ClusterProps::of(view).filter(|_| view.shows_all_nodes())?;
-    Some(html! { <ClusterResult ..props /> })
+    Some(html! { <ClusterRecovery ..props /> })
 }
 
 pub fn render_progress(language: Language) -> Html {
     html! {
-        <div class="result" id="result">
+        <div class="recovery" id="result">
             <header class="headline">
                 <h1 id="verdict">{ language.text(keys::REPLICAS_WORKING) }</h1>
                 <progress aria-labelledby="verdict" />
@@ -41,18 +42,24 @@ pub fn render_progress(language: Language) -> Html {
     }
 }
 
-/// Returns the cluster's headline and steps, which replace those of one node.
-pub(super) fn render_advice(view: &ViewProps) -> Option<(Html, Html)> {
-    let props = ClusterProps::of(view)?;
-    let mut summary = props.cluster.describe(&props.comparison, view.language);
+/// Returns the cluster's advice, which replaces that of one node.
+pub(super) fn advice_for_node(view: &ViewProps) -> Option<Summary> {
+    let cluster = view.cluster.as_ref()?;
+    let mut summary = cluster.describe(view.comparison()?, view.language);
     // The steps' pins would be taken for the numbers of the node's problems.
     summary.causes.clear();
-    Some((render_headline(&summary), render_steps(&summary, &props)))
+    Some(summary)
+}
+
+/// Renders the headline and the steps of [`advice_for_node`].
+pub(super) fn render_advice(view: &ViewProps, advice: &Summary) -> (Html, Html) {
+    let steps = ClusterProps::of(view).map(|props| render_steps(advice, &props));
+    (render_headline(advice), steps.unwrap_or_default())
 }
 
 fn render_headline(advice: &Summary) -> Html {
     html! {
-        <header id="advice" class={format!("headline of-cluster verdict-{}", advice.tone.id())} data-action={advice.action.as_str()}>
+        <header id="advice" class={format!("headline of-cluster bold-action verdict-{}", advice.tone.id())} data-action={advice.action.as_str()}>
             <h1 id="verdict">{ sentence::render_sentence(&advice.headline) }</h1>
         </header>
     }
@@ -113,23 +120,26 @@ impl ClusterProps {
 }
 
 #[component]
-pub fn ClusterResult(props: &ClusterProps) -> Html {
+pub fn ClusterRecovery(props: &ClusterProps) -> Html {
     let (comparison, language) = (&props.comparison, props.language);
     let selection = use_state(|| None);
     let selected = *selection;
     let on_select = move |number| selection.set(Some(number).filter(|_| selected != Some(number)));
     let area = use_node_ref();
     let width = use_width(area.clone());
-    let drawing = (width > 0.0).then(|| diagram::replicas::draw(comparison, language, width));
-    let summary = props.cluster.describe(comparison, language);
-    let advice = replica_advice(comparison, language);
-    let leader = advice
-        .leader
-        .and_then(|leader| Some(comparison.nodes.get(leader)?.name.clone()));
-    let action = advice.action.as_str();
+    let sources = (props.cluster.clone(), comparison.clone(), language);
+    let summary = use_memo(sources, |_| props.cluster.describe(comparison, language));
+    let has_repair = summary.action == AdvisedAction::Repair;
+    let state = match props.route.state {
+        StoreState::Repaired if !has_repair => StoreState::Started,
+        state => state,
+    };
+    let drawing =
+        (width > 0.0).then(|| diagram::replicas::draw_state(comparison, state, language, width));
+    let is_past = props.way_back.is_some();
     html! {
-        <div class="result" id="replicas" data-action={action} data-leader={leader}>
-            <div class="result-main">
+        <div class="recovery" id="replicas" data-action={summary.action.as_str()}>
+            <div class="main-column">
                 { render_headline(&summary) }
                 <div class="assumptions">
                     <span class="quiet">{ language.text(keys::ASSUMES_LABEL) }</span>
@@ -137,18 +147,27 @@ pub fn ClusterResult(props: &ClusterProps) -> Html {
                     { props.startup_time.clone() }
                     <span class="quiet">{ language.text(keys::ASSUMES_NODES) }</span>
                 </div>
-                <Problems causes={summary.causes.clone()} {language} {selected} {on_select} />
-                <section class="result-picture">
-                    <div ref={area} class="tracks">
+                <div class="timeline-tools">
+                    <StateSwitch route={props.route.clone()} {state} {has_repair} {is_past} {language}
+                        on_navigate={props.on_navigate.clone()} />
+                </div>
+                <section class="stage" aria-label={language.text(keys::DIAGRAM_REPLICAS)}>
+                    <div ref={area} class="copies">
                         if let Some(drawing) = &drawing {
                             { render_diagram("replica-map", drawing, DiagramInteraction::default(), html! {}) }
                         }
                     </div>
+                    { render_replica_table(comparison, language) }
+                    { render_node_buttons(props) }
                 </section>
-                { render_replica_table(comparison, language) }
-                { render_node_buttons(props) }
             </div>
-            { render_steps(&summary, props) }
+            <aside class="side" aria-labelledby="steps-head">
+                <h2 id="steps-head" class="side-tabs">{ language.text(steps_title(is_past)) }</h2>
+                <div class="steps" tabindex="0" role="group" aria-labelledby="steps-head">
+                    <Problems causes={summary.causes.clone()} {language} {is_past} {selected} {on_select} />
+                    { render_steps(&summary, props) }
+                </div>
+            </aside>
         </div>
     }
 }
@@ -156,7 +175,7 @@ pub fn ClusterResult(props: &ClusterProps) -> Html {
 fn render_steps(summary: &Summary, props: &ClusterProps) -> Html {
     let language = props.language;
     let is_past = props.way_back.is_some();
-    let items = summary.steps.iter().map(|step| {
+    let render_step = |step: &DescribedStep| {
         let numbers = summary.numbers_of(step);
         let causes = (1..).zip(&summary.causes);
         let own = causes.filter(|(number, _)| summary.causes.len() > 1 && numbers.contains(number));
@@ -168,25 +187,16 @@ fn render_steps(summary: &Summary, props: &ClusterProps) -> Html {
                 { steps::render_copy_button(language, &props.copy, &commands) }
             </li>
         }
-    });
-    let content = html! {
+    };
+    let render = |steps: &[DescribedStep]| steps.iter().map(render_step).collect();
+    html! {
         <>
             { props.way_back.clone() }
-            { steps::render_question(summary) }
-            <ol id="fix">
-                if !is_past && summary.action != AdvisedAction::Start {
-                    <li>
-                        <h3>{ language.text(keys::CLUSTER_KEEP_STOPPED) }</h3>
-                        <p>{ language.text(keys::TO_DO_NO_RESTARTS) }</p>
-                    </li>
-                }
-                { for items }
-            </ol>
+            { steps::render_question_and_steps(summary, language, render) }
             { steps::render_conditions(&summary.conditions) }
             { props.write_up.clone() }
         </>
-    };
-    steps::render_panel(language, is_past, content)
+    }
 }
 
 /// Renders the first `MAX_ROWS` rows of the comparison, if it has any, and the number of the rest.
@@ -206,7 +216,7 @@ fn render_replica_table(comparison: &ReplicaComparison, language: Language) -> H
     html! {
         <details id="copies">
             <summary>{ language.text(keys::CLUSTER_TABLE) }</summary>
-            <div class="problems" tabindex="0" role="group" aria-labelledby="verdict">
+            <div class="copy-table" tabindex="0" role="group" aria-labelledby="verdict">
                 <table id="replica-table">
                     <thead><tr>{ for heading_cells }</tr></thead>
                     <tbody>{ for table_rows }</tbody>

@@ -1,7 +1,8 @@
-//! The ways into the course: the links to its pages, and the list of lessons.
+//! The contents of the course: its pages, its lessons and the samples.
 
-use super::preferences;
-use super::samples::Sample;
+use crate::landing::preferences;
+use crate::landing::render_sample_card;
+use crate::landing::samples::{LessonTitle, Sample};
 use storescope::facts;
 use storescope::language::{Language, keys};
 use yew::prelude::*;
@@ -24,16 +25,17 @@ pub fn pages(language: Language) -> [(&'static str, &'static str, &'static str);
     ]
 }
 
-/// Renders a link to each page of the course.
-pub(super) fn render_pages(language: Language) -> Html {
-    let links = pages(language).map(|(id, name, title)| html! {
-        <a class="button" id={format!("to-{id}")} href={format!("#course={id}")} {title}>{ name }</a>
-    });
-    html! {
-        <nav class="course-pages" aria-labelledby="course-head">
-            <h2 id="course-head">{ language.text(keys::FIRST_COURSE) }</h2>
-            { for links }
-        </nav>
+/// Returns the key of the setting that marks a lesson as answered.
+pub fn answered_key(lesson: &str) -> String {
+    format!("storescope.lesson.{lesson}")
+}
+
+impl LessonTitle {
+    pub fn in_language(&self, language: Language) -> &str {
+        match language {
+            Language::English => &self.en,
+            Language::Chinese => &self.zh,
+        }
     }
 }
 
@@ -50,7 +52,7 @@ impl<'s> Lesson<'s> {
         Some(Self {
             id: &sample.id,
             title: sample.lesson.as_ref()?.in_language(language),
-            is_answered: preferences::is_lesson_answered(&sample.id),
+            is_answered: preferences::read_setting(&answered_key(&sample.id)).is_some(),
         })
     }
 }
@@ -59,7 +61,6 @@ impl<'s> Lesson<'s> {
 /// not answered yet.
 pub fn render_lessons(
     samples: &[Sample],
-    is_unfolded: bool,
     language: Language,
     on_sample: &Callback<String>,
 ) -> Html {
@@ -92,10 +93,7 @@ pub fn render_lessons(
                 </span>
                 { next_button }
             </div>
-            <details id="all-lessons" open={is_unfolded}>
-                <summary>{ language.text(keys::FIRST_LESSONS_LIST) }</summary>
-                <ol class="lessons">{ for links }</ol>
-            </details>
+            <ol class="lessons">{ for links }</ol>
         </section>
     }
 }
@@ -117,5 +115,32 @@ fn render_lesson_link(
                 { mark }
             </button>
         </li>
+    }
+}
+
+/// Renders all samples that are not lessons, each with the way to predict its result first.
+pub fn render_all_samples(
+    samples: &[Sample],
+    language: Language,
+    on_sample: &Callback<String>,
+) -> Html {
+    let stores = samples.iter().filter(|sample| sample.lesson.is_none());
+    let item = |sample: &Sample| {
+        html! {
+            <li>
+                { render_sample_card(sample, language, on_sample) }
+                <a id={format!("predict-{}", sample.id)} href={format!("#{}", sample.question_fragment())}
+                   aria-describedby={format!("sample-{}", sample.id)}>
+                    { language.text(keys::SAMPLE_PREDICT) }
+                </a>
+            </li>
+        }
+    };
+    html! {
+        <section class="lesson-list" aria-labelledby="samples-head">
+            <h2 id="samples-head">{ language.text(keys::FIRST_ALL_SAMPLES) }</h2>
+            <ul class="samples">{ for stores.map(item) }</ul>
+            <p><a id="to-designs" href="#designs">{ language.text(keys::FIRST_DESIGNS) }</a></p>
+        </section>
     }
 }

@@ -1,5 +1,5 @@
 //! Check says what was verified and what was not, and compares the simulation with a real log. What
-//! it finds goes into Result's list.
+//! it finds goes into the list of problems.
 
 use super::server_log::ServerLogComparison;
 use super::skipped_check::{SkippedValidationCard, skips_validation, startup_verdict};

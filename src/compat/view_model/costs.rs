@@ -1,18 +1,18 @@
-//! The chapters that follow the steps in the Timeline's story: what the startup costs, and why.
+//! The last chapters of a released page's story: what the startup costs, and why.
 //!
 //! A step shows only what the broker does. Many losses have no step at all, such as those of a
 //! missing queue, so these chapters are made from the verdict and from the map of the losses.
 
-use super::Tone;
-use super::diagram::DiagramInput;
-use super::layout::story::Chapter;
-use super::results::losses::topic_label;
-use super::summary::Summary;
 use crate::contents::loss_map::LossClass;
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Sentence, keys, numbers};
 use crate::model::result::advice::AdvisedAction;
+use crate::view_model::Tone;
+use crate::view_model::diagram::DiagramInput;
+use crate::view_model::layout::story::Chapter;
+use crate::view_model::results::losses::topic_label;
+use crate::view_model::summary::Summary;
 use std::cmp::Reverse;
 
 /// A chapter names this many of the topics or partitions that lose the most.

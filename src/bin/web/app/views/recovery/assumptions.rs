@@ -7,7 +7,7 @@ use crate::app::views::widgets::release_picker::ReleasePicker;
 use storescope::broker::RecoveryOptions;
 use storescope::facts;
 use storescope::language::{Language, keys, numbers};
-use storescope::model::result::basis::{Basis, PremiseState};
+use storescope::model::result::basis::Basis;
 use storescope::view_model::navigation::route::View;
 use storescope::view_model::results::startup_time::last_known_write;
 use storescope::view_model::summary::{Summary, role_label};
@@ -23,7 +23,6 @@ pub fn render_assumptions(view: &ViewProps, summary: Option<&Summary>) -> Html {
                 { render_replicas(view, &basis) }
                 { render_startup_time(view, &basis) }
             }
-            { render_unchecked(view, &basis) }
         </div>
     }
 }
@@ -152,39 +151,6 @@ fn span(ms: i64, language: Language) -> String {
         ..2 => numbers::format_duration(ms / 1000),
         hours @ ..48 => language.plain(keys::ASSUMES_HOURS, &facts! { n = hours }),
         hours => language.plain(keys::ASSUMES_DAYS, &facts! { n = hours / 24 }),
-    }
-}
-
-/// Names what was not checked, and opens or closes Check.
-fn render_unchecked(view: &ViewProps, basis: &Basis) -> Html {
-    let language = view.language;
-    let is_unknown = |state| state == PremiseState::Unknown;
-    let advised = view.repair_plans().and_then(<[_]>::first);
-    let subjects = [
-        (
-            keys::ASSUMES_OLD_FILES,
-            advised.is_some_and(|it| it.expect.unexamined_bytes > 0),
-        ),
-        (keys::ASSUMES_SPACE, is_unknown(basis.space.state)),
-        (keys::ASSUMES_OWNERS, is_unknown(basis.owners.state)),
-    ];
-    let unchecked = subjects
-        .into_iter()
-        .filter(|(_, is_unchecked)| *is_unchecked);
-    let names = Vec::from_iter(unchecked.map(|(key, _)| language.text(key)));
-    let facts = facts! { names = names.join(language.text(keys::LOSSES_AND)) };
-    let is_open = view.route.view == View::Check;
-    let other = if is_open { View::Result } else { View::Check };
-    html! {
-        <span class="unchecked-parts">
-            if !names.is_empty() {
-                <span class="quiet">{ language.plain(keys::ASSUMES_UNCHECKED, &facts) }</span>
-            }
-            <button class="plain link" data-view={View::Check.id()} aria-expanded={is_open.to_string()}
-                    onclick={view.navigate_on_click(view.route.in_view(other))}>
-                { language.text(keys::NAV_CHECK) }
-            </button>
-        </span>
     }
 }
 

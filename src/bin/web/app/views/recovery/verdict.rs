@@ -1,4 +1,4 @@
-//! The summary that every view shows, and the headline of the Result section.
+//! The summary that every view shows, and the headline of the Recovery screen.
 
 use crate::app::views::compare::background_runs::recovery_reached_verdict;
 use crate::app::views::{ViewProps, sentence};
@@ -23,8 +23,14 @@ pub fn summary_with_recommendation(view: &ViewProps) -> Option<Summary> {
     }
     let (outcome, plans) = (&loaded.outcome, view.repair_plans());
     let hazards = &loaded.retention_findings;
-    let mut summary =
-        view.with_diagnosis(|diagnosed| diagnosed.summary(hazards, *language, &invocation(view)));
+    let mut summary = view.with_diagnosis(|diagnosed| {
+        let summary = diagnosed.summary(hazards, *language, &invocation(view));
+        if loaded.is_users_live_store() {
+            diagnosed.with_known_first(summary, *language)
+        } else {
+            summary
+        }
+    });
     if !view.has_own_steps() {
         remove_remedy(&mut summary, *language);
     }
@@ -74,7 +80,7 @@ fn invocation(view: &ViewProps) -> Invocation {
 }
 
 /// Returns the headline while the advice is worked out, and for an edited copy, which gets none.
-pub fn headline_without_advice(view: &ViewProps) -> Sentence {
+fn headline_without_advice(view: &ViewProps) -> Sentence {
     if view.loaded.options.has_no_store_edits() {
         Sentence::plain(view.language.text(keys::ADVICE_WORKING))
     } else {
@@ -94,7 +100,7 @@ pub(super) fn render_verdict(view: &ViewProps, summary: Option<&Summary>) -> Htm
     };
     let (lead, rest) = (summary.lead, summary.reason());
     html! {
-        <header id="advice" class={format!("headline verdict-{}", summary.tone.id())}
+        <header id="advice" class={classes!("headline", format!("verdict-{}", summary.tone.id()), lead.is_empty().then_some("bold-action"))}
                 data-action={summary.action.as_str()}>
             <h1 id="verdict"><span class="action">{ lead }</span>{ sentence::render_sentence(&rest) }</h1>
         </header>

@@ -1,4 +1,4 @@
-//! The panel that says what to do: the steps with their commands, and the conditions.
+//! What to do: the question, the steps with their commands, and the conditions.
 
 use super::problems::pin_class;
 use super::remaining_losses::RemainingLossesButton;
@@ -6,76 +6,85 @@ use super::script_button::ScriptButton;
 use crate::app::views::shell::workbench::Dialog;
 use crate::app::views::{ViewProps, sentence};
 use storescope::broker::RecoveryOptions;
+use storescope::facts;
 use storescope::language::{Language, Sentence, keys};
-use storescope::model::result::advice::AdvisedAction;
 use storescope::view_model::Tone;
 use storescope::view_model::diagram::svg::text_width;
 use storescope::view_model::navigation::route::View;
 use storescope::view_model::results::consumer_offsets::serious_incident_labels;
 use storescope::view_model::summary::{
-    DescribedStep, ShellCommand, Summary, describe_placeholders,
+    Choice, DescribedStep, ShellCommand, Summary, describe_placeholders,
 };
 use yew::prelude::*;
 
-/// A title of more than five lines is not set in bold.
-const LONG_TITLE_WIDTH: f64 = 1400.0;
+/// A title of more than three lines is not set in bold.
+const LONG_TITLE_WIDTH: f64 = 900.0;
 
 pub fn render_steps(view: &ViewProps, summary: Option<&Summary>) -> Html {
-    let is_past = view.loaded.starts_in_the_past();
-    let content = summary.map(|summary| {
-        // The conditions then have to be read before the only step.
-        let starts_at_once = summary.only_starts();
-        html! {
-            <>
-                if is_past { { render_way_back(view) } }
-                { render_question(summary) }
-                if starts_at_once { { render_conditions(&summary.conditions) } }
-                <ol id="fix">
-                    if !is_past && must_stay_stopped(summary) {
-                        <li>
-                            <h3>{ view.language.text(keys::TO_DO_KEEP_STOPPED) }</h3>
-                            <p>{ view.language.text(keys::TO_DO_NO_RESTARTS) }</p>
-                        </li>
-                    }
-                    { render_each_step(view, summary) }
-                </ol>
-                if !starts_at_once { { render_conditions(&summary.conditions) } }
-                { render_way_to_consumers(view) }
-            </>
-        }
-    });
-    render_panel(view.language, is_past, content.unwrap_or_default())
-}
-
-/// Renders what the steps assume, and what to do otherwise.
-pub fn render_question(summary: &Summary) -> Option<Html> {
-    let question = summary.branches.as_ref()?;
-    Some(html! { <p id="branches">{ sentence::render_sentence(question) }</p> })
-}
-
-fn must_stay_stopped(summary: &Summary) -> bool {
-    match summary.action {
-        AdvisedAction::Start => false,
-        AdvisedAction::Unknown => summary
-            .causes
-            .iter()
-            .any(|cause| cause.costs.tone == Tone::Lost),
-        _ => !summary.is_fix_export,
+    let Some(summary) = summary else {
+        return html! {};
+    };
+    // The conditions then have to be read before the only step.
+    let starts_at_once = summary.only_starts();
+    let render = |steps: &[DescribedStep]| render_each_step(view, summary, steps);
+    html! {
+        <>
+            if view.loaded.starts_in_the_past() { { render_way_back(view) } }
+            if starts_at_once { { render_conditions(&summary.conditions) } }
+            { render_question_and_steps(summary, view.language, render) }
+            if !starts_at_once { { render_conditions(&summary.conditions) } }
+            { render_way_to_consumers(view) }
+        </>
     }
 }
 
-/// Renders the panel around `content`.
-pub fn render_panel(language: Language, is_past: bool, content: Html) -> Html {
-    let heading = if is_past {
-        keys::TO_DO_HEAD_PAST
-    } else {
-        keys::TO_DO_HEAD
-    };
+/// Renders the question with its two buttons, and the steps for the chosen reply.
+pub fn render_question_and_steps(
+    summary: &Summary,
+    language: Language,
+    render: impl Fn(&[DescribedStep]) -> Html,
+) -> Html {
+    let other = summary.choice.as_ref().map(|it| render(&it.other_steps));
     html! {
-        <aside class="steps" aria-labelledby="steps-head">
-            <h2 id="steps-head">{ language.text(heading) }</h2>
-            { content }
-        </aside>
+        <Branches choice={summary.choice.clone()} {language} assumed={render(&summary.steps)}
+            other={other.unwrap_or_default()} />
+    }
+}
+
+#[derive(PartialEq, Properties)]
+struct BranchesProps {
+    choice: Option<Choice>,
+    language: Language,
+    /// The items of the steps for the assumed reply, and for the other one.
+    assumed: Html,
+    other: Html,
+}
+
+#[component]
+fn Branches(props: &BranchesProps) -> Html {
+    // A reply names its question, because other options can bring another one.
+    let reply = use_state(|| None::<(Sentence, bool)>);
+    let Some(choice) = &props.choice else {
+        return html! { <ol id="fix">{ props.assumed.clone() }</ol> };
+    };
+    let given = reply.as_ref().filter(|(to, _)| *to == choice.question);
+    let is_yes = given.map_or(choice.assumes_yes, |(_, is_yes)| *is_yes);
+    let word = |yes| (props.language).text(if yes { keys::ASK_YES } else { keys::ASK_NO });
+    let buttons = [("reply-yes", true), ("reply-no", false)].map(|(id, yes)| {
+        let (reply, question) = (reply.setter(), choice.question.clone());
+        let onclick = move |_| reply.set(Some((question.clone(), yes)));
+        html! { <button {id} aria-pressed={(is_yes == yes).to_string()} {onclick}>{ word(yes) }</button> }
+    });
+    let assumption = (props.language).plain(keys::ASK_ASSUMED, &facts! { answer = word(is_yes) });
+    let is_assumed = is_yes == choice.assumes_yes;
+    html! {
+        <>
+            <section id="branches" role="group" aria-labelledby="question">
+                <h3 id="question">{ sentence::render_sentence(&choice.question) }</h3>
+                <div class="row">{ for buttons }<span class="quiet" role="status">{ assumption }</span></div>
+            </section>
+            <ol id="fix">{ if is_assumed { props.assumed.clone() } else { props.other.clone() } }</ol>
+        </>
     }
 }
 
@@ -125,12 +134,8 @@ fn runs(step: &DescribedStep, subcommand: &str) -> bool {
     (step.commands.iter()).any(|command| command.subcommand == Some(subcommand))
 }
 
-fn render_each_step(view: &ViewProps, summary: &Summary) -> Html {
-    let steps = &summary.steps;
-    let of_plan = steps
-        .iter()
-        .position(|step| runs(step, "repair"))
-        .unwrap_or(0);
+fn render_each_step(view: &ViewProps, summary: &Summary, steps: &[DescribedStep]) -> Html {
+    let of_plan = steps.iter().position(|step| runs(step, "repair"));
     let render = |(index, step): (usize, &DescribedStep)| {
         let numbers = summary.numbers_of(step);
         let is_selective = summary.pins.len() > 1 && steps.len() > 1;
@@ -158,8 +163,9 @@ fn render_each_step(view: &ViewProps, summary: &Summary) -> Html {
                 { render_commands(view.language, &commands) }
                 <div class="row">
                     { render_copy_button(view.language, &view.copy, &commands) }
-                    if index == of_plan { { render_plan_button(view, summary) } }
+                    if of_plan == Some(index) { { render_plan_button(view) } }
                     { render_list_button(view, step) }
+                    { render_only_copy_button(view, step) }
                 </div>
             </li>
         }
@@ -214,10 +220,9 @@ pub fn render_copy_button(
 }
 
 /// Renders the button that downloads the best plan's script, or opens the plans if it has none.
-fn render_plan_button(view: &ViewProps, summary: &Summary) -> Option<Html> {
+fn render_plan_button(view: &ViewProps) -> Option<Html> {
     let best = view.repair_plans()?.first()?;
-    // No plan is recommended if the analysis is incomplete.
-    if best.is_unrepaired() || summary.action == AdvisedAction::Unknown {
+    if best.is_unrepaired() {
         return None;
     }
     let onclick = view.navigate_on_click(view.route.in_view(View::Plans));
@@ -246,6 +251,17 @@ fn render_list_button(view: &ViewProps, step: &DescribedStep) -> Option<Html> {
         return None;
     };
     Some(html! { <button {id} {onclick}>{ view.language.text(label) }</button> })
+}
+
+/// Renders the button that does the work of `storescope recover --replicas 1`.
+fn render_only_copy_button(view: &ViewProps, step: &DescribedStep) -> Option<Html> {
+    let applies = view.loaded.has_file_contents() && step.analyses_as_only_copy();
+    let onclick = view.navigate_on_click(view.route.with_options(RecoveryOptions {
+        replicas: Some(1),
+        ..view.route.asked.clone()
+    }));
+    let label = view.language.text(keys::TO_DO_AS_ONLY_COPY);
+    applies.then(|| html! { <button id="as-only-copy" {onclick}>{ label }</button> })
 }
 
 pub fn render_conditions(conditions: &[Sentence]) -> Option<Html> {

@@ -1,4 +1,4 @@
-//! Asks, below the headline, for the files that could change the answer.
+//! Asks for the files that could change the answer.
 
 use crate::app::views::ViewProps;
 use crate::app::views::shell::workbench::Dialog;

@@ -16,7 +16,7 @@ pub fn RemainingLossesButton(view: &ViewProps) -> Html {
         Callback::from(move |_: MouseEvent| {
             let state = state.clone();
             state.set(None);
-            let query = query::OfLosses {
+            let query = query::AfterRepair {
                 query: query::ExportLosses {
                     filter: Box::default(),
                     format: ExportFormat::Csv,

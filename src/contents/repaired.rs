@@ -1,0 +1,12 @@
+//! The startup after the advised repair, as far as a picture needs it.
+
+use super::loss_map::LossMap;
+use crate::model::Outcome;
+
+/// The simulated startup of the repaired store.
+#[derive(Clone, Debug, PartialEq)]
+pub struct RepairedStartup {
+    pub outcome: Outcome,
+    /// What stays lost, counted against the unrepaired store.
+    pub losses: LossMap,
+}

@@ -1,0 +1,54 @@
+//! Puts the picture of the startup after the repair below that of the startup without it.
+
+use crate::contents::repaired::RepairedStartup;
+use crate::view_model::common::store_state::StoreState;
+use crate::view_model::diagram::data::DiagramData;
+use crate::view_model::diagram::pin::{Pin, Pins};
+use crate::view_model::diagram::tracks::{TrackOptions, Tracks};
+use crate::view_model::diagram::{Diagram, DiagramInput};
+use crate::view_model::layout::timeline::TimelineLayout;
+
+/// A way to draw the tracks.
+pub(super) type Draw = fn(&DiagramInput<'_>, &TrackOptions<'_>, Pins<'_>) -> Tracks;
+
+/// Draws the tracks with a legend. Both outcomes show the same offsets of the same log.
+pub(super) fn draw_outcomes(
+    draw: Draw,
+    input: &DiagramInput<'_>,
+    options: &TrackOptions<'_>,
+    pins: Pins<'_>,
+    repaired: Option<&RepairedStartup>,
+) -> Diagram {
+    let language = input.language;
+    let unrepaired = draw(input, options, pins);
+    let Some(RepairedStartup { outcome, losses }) = repaired else {
+        return unrepaired.diagram.with_legend(language);
+    };
+    let last = outcome.map.at(&outcome.trace, u32::MAX);
+    let layout = TimelineLayout::new(outcome, &last);
+    let data = DiagramData::new(outcome, &layout, &last, losses.clone());
+    let input = DiagramInput {
+        outcome,
+        ground: &layout,
+        last: &last,
+        data: &data.ordered_like(input.data),
+        language,
+    };
+    let options = TrackOptions {
+        log: options.log,
+        window: Some((unrepaired.scale.from, unrepaired.scale.to)),
+        filter: options.filter,
+        is_final: true,
+        ..TrackOptions::compact(&input, &last, options.width)
+    };
+    let pins = Pins {
+        all: &Pin::after_repair(pins.all),
+        selected: None,
+    };
+    let states = [
+        (StoreState::Started, unrepaired.diagram),
+        (StoreState::Repaired, draw(&input, &options, pins).diagram),
+    ];
+    let parts = states.map(|(state, diagram)| (language.text(state.title()), diagram));
+    Diagram::stacked(parts).with_legend(language)
+}

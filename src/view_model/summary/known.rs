@@ -1,0 +1,69 @@
+//! The headline for a part of a RocketMQ store, which says first what recovery does with it.
+
+use super::{Diagnosed, Invocation, Summary, SummaryContext};
+use crate::advice::{Headline, Objection};
+use crate::facts;
+use crate::language::{Language, Sentence, keys};
+use crate::model::effect::Cure;
+use crate::model::replay::trace::Mark;
+use crate::model::result::outcome::EndKind;
+use crate::view_model::Tone;
+
+impl Diagnosed<'_> {
+    /// Words the headline for an input without `config/`, which perhaps `lacks_more`.
+    pub(crate) fn with_headline_of_part(
+        self,
+        summary: Summary,
+        lacks_more: bool,
+        language: Language,
+    ) -> Summary {
+        let invocation = Invocation::default();
+        let context = SummaryContext::new(self, language, &invocation);
+        if !only_files_are_in_doubt(&context) {
+            return summary;
+        }
+        let (tone, caveat) = match (context.uncertain_message_count(), lacks_more) {
+            (Some(n), true) => (Tone::Warn, context.count_sentence(keys::KNOWN_ADD_REST, n)),
+            (Some(n), false) => (
+                Tone::Warn,
+                context.count_sentence(keys::KNOWN_ADD_CONFIG, n),
+            ),
+            (None, _) if summary.lost > 0 => (Tone::Lost, context.text(keys::KNOWN_WAIT)),
+            (None, true) => (Tone::Plain, context.text(keys::KNOWN_PARTIAL)),
+            (None, false) => (Tone::Plain, context.text(keys::KNOWN_NO_CONFIG)),
+        };
+        Summary {
+            tone,
+            headline: describe_truncation(&context).then(caveat),
+            lead: "",
+            ..summary
+        }
+    }
+}
+
+fn only_files_are_in_doubt(context: &SummaryContext<'_>) -> bool {
+    let diagnosis = context.diagnosis;
+    let applies = match diagnosis.headline() {
+        Headline::NoAdvice => diagnosis.limits().all(|it| it.has_cure(Cure::ProvideFiles)),
+        Headline::AllClear(_) | Headline::Start(Objection::AbsentFiles | Objection::Expiry(_)) => {
+            context.lost_user_message_count() == 0 && context.applied_plan().is_none()
+        }
+        _ => false,
+    };
+    applies && context.outcome.end.kind == EndKind::Started
+}
+
+fn describe_truncation(context: &SummaryContext<'_>) -> Sentence {
+    let outcome = context.outcome;
+    let ledger = &outcome.ledger;
+    let truncates = ledger.cut_readable.bytes > 0 || ledger.cut_unreadable.bytes > 0;
+    let end = outcome.marks.get(&Mark::new("processOffset"));
+    match end.and_then(|mark| mark.after).filter(|_| truncates) {
+        Some(offset) => {
+            let facts = facts! { offset = offset, n = context.losses.cut };
+            context.sentence(keys::KNOWN_TRUNCATES, &facts)
+        }
+        None if outcome.counts.queue_entries_cut > 0 => context.text(keys::KNOWN_KEEPS_LOG),
+        None => context.text(keys::KNOWN_NOTHING),
+    }
+}

@@ -1,0 +1,54 @@
+//! A picture can be attached as it is: it has a heading, and the startup before and after a repair.
+
+use crate::support::incidents::incident;
+use crate::support::scratch::Scratch;
+use std::fs;
+
+fn picture(store: &Scratch, paths: &str) -> String {
+    let line = format!("storescope report {paths} -o picture.svg");
+    let output = crate::support::steps::run_in_shell(&line, store.folder.path());
+    let file = store.folder.path().join("picture.svg");
+    fs::read_to_string(file).unwrap_or_else(|error| panic!("{error}: {output:?}"))
+}
+
+fn outcomes(svg: &str) -> (&str, &str) {
+    let (_, both) = svg.split_once(">If you start now<").unwrap();
+    let (both, _) = both.split_once("class=\"legend\"").unwrap();
+    both.split_once(">After the repair<").unwrap()
+}
+
+#[test]
+fn a_store_has_both_outcomes_under_the_same_placeholders() {
+    let svg = picture(&incident("kafka-page-zeroed"), "store");
+    let (now, repaired) = outcomes(&svg);
+    assert!(now.contains("data-lost=\"473\"") && now.contains("data-paint=\"lost\""));
+    assert!(repaired.contains("data-lost=\"41\"") && !repaired.contains("data-paint=\"lost\""));
+    let first_row = |part: &'_ str| {
+        part.split("data-row=\"")
+            .nth(1)?
+            .split('"')
+            .next()
+            .map(str::to_owned)
+    };
+    assert_eq!(first_row(now).unwrap(), first_row(repaired).unwrap());
+    assert!(svg.contains("Last write: ") && !svg.contains("orders"));
+}
+
+#[test]
+fn a_store_without_a_repair_has_one_outcome() {
+    let svg = picture(&incident("kafka-healthy"), "store");
+    assert!(svg.contains("data-row=") && !svg.contains("After the repair"));
+}
+
+#[test]
+fn a_cluster_has_the_heading_and_the_outcomes_of_a_store() {
+    let nodes = Scratch::unpack("cluster/kafka-all-short");
+    let svg = picture(&nodes, "store/n1 store/n2 store/n3");
+    let (now, repaired) = outcomes(&svg);
+    let (missing, copied) = ("data-paint=\"unread\"", "data-paint=\"rebuilt\"");
+    assert!(now.contains(missing) && !now.contains(copied));
+    assert!(repaired.contains(copied) && !repaired.contains(missing));
+    for part in ["class=\"title\">3 Kafka nodes", ": Kafka ", " UTC"] {
+        assert!(svg.contains(part), "{part}");
+    }
+}
