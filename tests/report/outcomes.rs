@@ -52,3 +52,26 @@ fn a_cluster_has_the_heading_and_the_outcomes_of_a_store() {
         assert!(svg.contains(part), "{part}");
     }
 }
+
+#[test]
+fn a_copy_that_gives_up_its_fork_ends_where_the_others_do() {
+    let nodes = Scratch::unpack("cluster/kafka-diverged");
+    let svg = picture(&nodes, "store/n1 store/n2 store/n3");
+    let (_, repaired) = outcomes(&svg);
+    let number = |bar: &str, name: &str| -> f64 {
+        let value = bar.split(&format!(" {name}=\"")).nth(1).unwrap();
+        value.split('"').next().unwrap().parse().unwrap()
+    };
+    let first_log = repaired.split("class=\"replica-log\"").nth(1).unwrap();
+    let end_of = |copy: &str| {
+        let bars = copy.split("<rect").filter(|it| it.contains("data-paint"));
+        let ends = bars.map(|bar| number(bar, "x") + number(bar, "width"));
+        ends.fold(0.0, f64::max)
+    };
+    let ends = Vec::from_iter(first_log.split("data-node=").skip(1).map(end_of));
+    assert_eq!(ends.len(), 3);
+    assert!(
+        ends.iter().all(|end| (end - ends[0]).abs() < 8.0),
+        "{ends:?}"
+    );
+}

@@ -208,10 +208,7 @@ impl Picture<'_> {
             let row = RowGeometry { left, scale, band };
             let shown: Vec<_> = visible
                 .iter()
-                .map(|range| PaintedRange {
-                    paint: self.paint_in_state(log, *node, range.paint),
-                    ..*range
-                })
+                .filter_map(|range| self.in_state(log, *node, range))
                 .collect();
             elements.extend(self.draw_copy(log, *node, &shown, &row));
             elements.extend(self.draw_pins(log, &visible, &row));
@@ -225,6 +222,22 @@ impl Picture<'_> {
         self.state == StoreState::Repaired
             && log.repair.refusal.is_none()
             && !log.repair.unequal.contains(&node)
+    }
+
+    /// Returns a part of a copy as the state has it. A copy that gives up its fork then ends where
+    /// the leader's does.
+    fn in_state(
+        &self,
+        log: &ComparedLog,
+        node: usize,
+        range: &PaintedRange,
+    ) -> Option<PaintedRange> {
+        let paint = self.paint_in_state(log, node, range.paint);
+        let end = match (range.paint, paint) {
+            (FORKED, COPIED) => log.nodes.get(log.leader)?.end?.min(range.to),
+            _ => range.to,
+        };
+        (range.from < end).then(|| PaintedRange::new(range.from, end, paint))
     }
 
     /// Returns how the state shows a part of a copy, which has the paint of what happens to it.
