@@ -145,7 +145,9 @@ pub fn ClusterRecovery(props: &ClusterProps) -> Html {
                     <span class="quiet">{ language.text(keys::ASSUMES_LABEL) }</span>
                     { props.version.clone() }
                     { props.startup_time.clone() }
-                    <span class="quiet">{ language.text(keys::ASSUMES_NODES) }</span>
+                    if comparison.absent_nodes.is_empty() && comparison.unnamed_absent_nodes == 0 {
+                        <span class="quiet">{ language.text(keys::ASSUMES_NODES) }</span>
+                    }
                 </div>
                 <div class="timeline-tools">
                     <StateSwitch route={props.route.clone()} {state} {has_repair} {is_past} {language}
