@@ -42,7 +42,7 @@ pub use guard::GuardAnalysis;
 pub use intact_messages::IntactMessages;
 pub use node::{ClusterNode, NodeRepair};
 #[cfg(not(target_arch = "wasm32"))]
-pub use open::{OpenError, names_file_path};
+pub use open::{OpenError, displaced_names_path, names_file_path};
 pub use recording::{assess_and_record_advice, try_other_releases};
 pub use repaired::{PathUse, path_use};
 

@@ -83,9 +83,9 @@ fn list_file(path: &Path, progress: &mut dyn FnMut(usize)) -> Result<Store, Open
         })
     };
     let mut files = list(path)?;
-    let names_path = names_file_path(path);
-    if names_path.is_file() {
-        for (name, file) in list(&names_path)?.files() {
+    let names_paths = [names_file_path(path), displaced_names_path(path)];
+    for names_path in names_paths.iter().filter(|path| path.is_file()) {
+        for (name, file) in list(names_path)?.files() {
             files.insert(name.clone(), file.clone());
         }
     }
@@ -96,4 +96,12 @@ fn list_file(path: &Path, progress: &mut dyn FnMut(usize)) -> Result<Store, Open
 /// `case.names.json` for `case.zip`.
 pub fn names_file_path(capsule: &Path) -> PathBuf {
     capsule.with_extension(NAMES_FILE_SUFFIX.trim_start_matches('.'))
+}
+
+/// Returns where the names of a capsule go when another one takes its [`names_file_path`]:
+/// `case.zip.names.json` for `case.zip`, once there is also a `case.html`.
+pub fn displaced_names_path(capsule: &Path) -> PathBuf {
+    let mut path = capsule.as_os_str().to_owned();
+    path.push(NAMES_FILE_SUFFIX);
+    path.into()
 }

@@ -494,6 +494,26 @@ fn a_capsule_is_compared_by_its_outcome() {
     assert!(said.contains("processOffset"), "{said}");
 }
 
+#[test]
+fn two_capsules_with_one_base_name_both_keep_their_real_names() {
+    let (store, folder) = (OnDisk::of("crash-torn-tail-body"), OnDisk::empty("names"));
+    let [zip, page] = ["case.zip", "case.html"].map(|name| folder.0.join(name));
+    let pack = || storescope(&["capsule", store.path(), "-o", zip.to_str().unwrap()]);
+    let has_aliases = |capsule: &Path| {
+        let output = storescope(&["recover", capsule.to_str().unwrap(), "--json"]);
+        json(&output).to_string().contains("topic-1")
+    };
+    pack();
+    // A capsule is recognised by its contents, and a real page would have to be built first.
+    fs::rename(&zip, &page).unwrap();
+    for _ in 0..2 {
+        pack();
+        assert!(!has_aliases(&page) && !has_aliases(&zip));
+    }
+    fs::remove_file(folder.0.join("case.html.names.json")).unwrap();
+    assert!(has_aliases(&page));
+}
+
 /// Losses, plans and scripts all depend on the recovery, so unreadable input produces none of them.
 #[test]
 fn where_there_is_no_verdict_there_are_no_losses_and_no_plans() {

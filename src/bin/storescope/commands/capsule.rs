@@ -10,10 +10,11 @@ use crate::output_file::{OutputFile, written_note};
 use crate::progress::with_read_progress;
 use crate::terminal::queue_note;
 use std::ffi::OsStr;
+use std::fs;
 use std::path::Path;
 use std::process::ExitCode;
 use storescope::Analysis;
-use storescope::analysis::names_file_path;
+use storescope::analysis::{displaced_names_path, names_file_path};
 use storescope::capsule::pack::{PackedCapsule, pack};
 use storescope::model::result::outcome::EndKind;
 use storescope::types::SimulationError;
@@ -90,8 +91,32 @@ pub fn pack_and_write(
     let status = analysis.with_diagnosis(&outcome, |diagnosed| diagnosed.diagnosis.status());
     let capsule = pack(analysis.store(), evidence, now, args.unredacted)
         .map_err(|error| error.to_string())?;
+    if !capsule.table.is_empty() {
+        keep_names_of_sibling(args, output)?;
+    }
     write_capsule(&capsule, page, &capsule_file, &names_file)?;
+    // The capsule that these names belonged to has just been replaced.
+    let stale = displaced_names_path(output);
+    if !capsule.table.is_empty() && stale.is_file() {
+        fs::remove_file(&stale).map_err(|error| format!("{}: {error}", stale.display()))?;
+    }
     Ok(status.code())
+}
+
+/// `case.zip` and `case.html` have the same names file. Before it is replaced for one of them, the
+/// other gets a copy of its own.
+fn keep_names_of_sibling(args: &Args, output: &Path) -> Result<(), String> {
+    let is_zip = output.extension() == Some(OsStr::new("zip"));
+    let sibling = output.with_extension(if is_zip { "html" } else { "zip" });
+    let (shared, own) = (names_file_path(&sibling), displaced_names_path(&sibling));
+    if !sibling.is_file() || !shared.is_file() || own.exists() {
+        return Ok(());
+    }
+    OutputFile::new_outside_stores(&args.paths, &own)?;
+    fs::copy(&shared, &own).map_err(|error| format!("{}: {error}", own.display()))?;
+    let (sibling, own) = (sibling.display(), own.display());
+    queue_note(&format!("the real names of {sibling} are now in {own}"));
+    Ok(())
 }
 
 /// Writes the capsule, embedded in `page` if there is one, and the real names if any were replaced.
