@@ -1,6 +1,8 @@
 //! The totals of a cluster promise no more than the steps keep, and each step appears once.
 
 use crate::support::cluster::{Cluster, REPAIR};
+use crate::support::incidents::incident;
+use crate::support::scratch::stdout;
 use crate::support::texts::shows;
 use std::fs;
 
@@ -55,4 +57,13 @@ fn a_node_that_is_not_ready_sets_the_status() {
         fs::write(cluster.path("m/store/config").join(name), [0; 100]).unwrap();
     }
     assert!(cluster.expect("replicas", 1).starts_with("Do not start"));
+}
+
+#[test]
+fn nodes_that_differ_are_not_called_the_same_while_a_replica_is_absent() {
+    let [intact, damaged] = ["1-intact", "3-page-zeroed"]
+        .map(|name| incident(&format!("kafka-replica-{name}")).with("--at 2026-12-25T21:35:00Z"));
+    let compared = intact.run(&format!("replicas {}", damaged.store.display()));
+    let said = stdout(&compared);
+    assert!(shows(said, "cluster.head.absent-unequal"), "{said}");
 }

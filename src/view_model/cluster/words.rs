@@ -86,6 +86,7 @@ impl ClusterWords<'_> {
         let (lost, _) = diagnosis.lost();
         let (saved, exported) = diagnosis.saved_and_exported();
         let is_blocked = diagnosis.needs(Need::Obstacle);
+        let differs = diagnosis.has(ClusterCause::Lagging) || diagnosis.has(ClusterCause::OldFork);
         let key = match diagnosis.action() {
             _ if !comparison.same_nodes.is_empty() => keys::CLUSTER_HEAD_SAME_NODE,
             _ if comparison.metadata_forks_at.is_some() => keys::CLUSTER_HEAD_METADATA_FORK,
@@ -108,6 +109,9 @@ impl ClusterWords<'_> {
             _ if diagnosis.has(ClusterCause::NoSlave) => keys::CLUSTER_HEAD_NO_SLAVE,
             action if action != AdvisedAction::Start => keys::CLUSTER_HEAD_NOT_READY,
             _ if diagnosis.has(ClusterCause::NoReplica) => keys::CLUSTER_HEAD_NO_REPLICA,
+            _ if diagnosis.has(ClusterCause::Absent) && differs => {
+                keys::CLUSTER_HEAD_ABSENT_UNEQUAL
+            }
             _ if diagnosis.has(ClusterCause::Absent) => keys::CLUSTER_HEAD_ABSENT,
             _ if lost > 0 => keys::CLUSTER_HEAD_LOSES,
             _ if diagnosis.has(ClusterCause::NoLeader) => keys::CLUSTER_HEAD_NO_LEADER,
