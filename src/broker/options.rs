@@ -185,7 +185,8 @@ impl RecoveryOptions {
 
     /// Returns these options with the broker version of `outcome`. A startup on changed files needs
     /// this, because another version could be inferred from them.
-    pub(crate) fn pinned_to_version_of(&self, outcome: &Outcome) -> Self {
+    #[doc(hidden)]
+    pub fn pinned_to_version_of(&self, outcome: &Outcome) -> Self {
         let broker = &outcome.broker;
         Self {
             release: Some(broker.release_option(&broker.release)),

@@ -2,7 +2,7 @@
 
 use crate::support::aged::{aged, index};
 use crate::support::incidents::{action, json, operation, zero_middle_page};
-use crate::support::scratch::list;
+use crate::support::scratch::{Scratch, list, stdout};
 use crate::support::steps::{commands, screen};
 use std::fs;
 use storescope::Analysis;
@@ -71,4 +71,23 @@ fn messages_that_the_absent_config_may_explain_have_one_cause() {
         "{text}"
     );
     assert!(!text.contains("This loses"), "{text}");
+}
+
+#[test]
+fn no_list_of_losses_assumes_a_repair_that_is_not_advised() {
+    let store = operation("rocketmq-five-items", "");
+    let refused = store.run("losses --after-repair");
+    let error = String::from_utf8_lossy(&refused.stderr);
+    assert!(error.contains("no repair is advised"), "{refused:?}");
+    assert!(refused.stdout.is_empty() && !refused.status.success());
+    assert!(store.run("losses --after-repair --plan 1").status.success());
+}
+
+#[test]
+fn an_edit_does_not_change_the_guessed_version() {
+    let store = Scratch::unpack("advice/operations/rocketmq-five-items");
+    let compared = store.run("compare --with --delete abort");
+    let sides = stdout(&compared).lines().take(2);
+    let same = sides.filter(|side| side.contains("RocketMQ 4.9.8"));
+    assert_eq!(same.count(), 2, "{compared:?}");
 }

@@ -75,8 +75,13 @@ struct ComparedSides {
 
 fn recover_both_sides(args: &Args, left: &Analysis) -> Result<ComparedSides, String> {
     let right_options = args.right.options.as_ref().unwrap_or(&args.options);
+    let left_outcome = recover_side(left)?;
     let mut logs = None;
     let right = match &args.right.path {
+        // An edit can remove the evidence for the guessed version, but the broker stays the same.
+        None if right_options.release.is_none() && !right_options.edits.is_empty() => {
+            left.with_options(&right_options.pinned_to_version_of(&left_outcome))
+        }
         None => left.with_options(right_options),
         Some(path) => {
             let mut right = input::open(std::slice::from_ref(path), right_options)?;
@@ -92,7 +97,7 @@ fn recover_both_sides(args: &Args, left: &Analysis) -> Result<ComparedSides, Str
         }
     };
     Ok(ComparedSides {
-        left: recover_side(left)?,
+        left: left_outcome,
         right: recover_side(&right)?,
         logs,
     })

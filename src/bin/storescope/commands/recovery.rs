@@ -10,7 +10,9 @@ use std::process::ExitCode;
 use storescope::Analysis;
 use storescope::language::Language;
 use storescope::model::Severity;
+use storescope::model::result::advice::AdvisedAction;
 use storescope::model::result::outcome::{EndKind, Outcome};
+use storescope::model::result::plan::Plan;
 use storescope::view_model::summary::summary;
 use storescope::view_model::text;
 
@@ -63,6 +65,15 @@ fn after_chosen_plan(
     analysis: &Analysis,
 ) -> Result<Analysis, Box<dyn std::error::Error>> {
     let Some(number) = args.plan_number else {
+        let diagnosis = with_read_progress(|progress| analysis.diagnosis(progress))?;
+        // Without advice, the best plan is only a guess, and `repair` refuses it too.
+        let best = with_read_progress(|progress| analysis.plans(progress)).map(Plan::best_local)?;
+        if diagnosis.action() == AdvisedAction::Unknown
+            && best.is_some_and(|it| !it.is_unrepaired())
+        {
+            let error = "no repair is advised for this store; leave out --after-repair, or add --plan N from storescope plan";
+            return Err(error.into());
+        }
         return Ok(with_read_progress(|progress| {
             analysis.after_repair(progress)
         })?);
