@@ -94,6 +94,13 @@ impl Diagnosis {
         &self.procedure.steps_without_copy
     }
 
+    /// Returns true if the steps for either answer to the question repair the store.
+    #[doc(hidden)]
+    pub fn advises_repair(&self) -> bool {
+        let mut steps = self.steps().iter().chain(self.steps_without_copy());
+        steps.any(|step| step.repair().is_some())
+    }
+
     /// Returns what the advice assumes, and which absent input would change the action.
     pub fn basis(&self) -> &Basis {
         &self.basis

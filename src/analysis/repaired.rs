@@ -130,13 +130,10 @@ impl Analysis {
         if !self.opened.has_all_bytes() || !self.options.has_no_store_edits() {
             return Ok(None);
         }
-        // If the plans have failed, the outcome's findings say why.
-        let plans = self.assessment(progress)?.plans.as_deref();
-        let best = plans.ok().and_then(Plan::best_local);
-        let Some(plan) = best.filter(|plan| !plan.is_unrepaired()) else {
+        if !self.diagnosis(progress)?.advises_repair() {
             return Ok(None);
-        };
-        let repaired = self.after_plan(plan)?;
+        }
+        let repaired = self.after_repair(progress)?;
         let startup = repaired.startup(progress)?;
         let (mut outcome, mut table) = (startup.outcome.clone(), LossTable::default());
         let visit = &mut |loss| table.add(&loss, &startup.outcome.map.clock);

@@ -285,7 +285,7 @@ impl<'r> ReportContext<'r> {
             language: options.language,
             evidence,
             outcome,
-            repaired: repaired.as_ref().filter(|_| diagnosed.advises_repair()),
+            repaired: repaired.as_ref(),
             options,
             figures,
             summary: diagnosed.summary(

@@ -16,6 +16,14 @@ pub enum StoreState {
 impl StoreState {
     pub const ALL: [Self; 3] = [Self::OnDisk, Self::Started, Self::Repaired];
 
+    /// Returns this state, or the plain startup in place of a repair that is not advised.
+    pub fn if_available(self, has_repair: impl FnOnce() -> bool) -> Self {
+        match self {
+            Self::Repaired if !has_repair() => Self::Started,
+            state => state,
+        }
+    }
+
     /// Returns the state's ID in URLs.
     pub fn id(self) -> &'static str {
         match self {

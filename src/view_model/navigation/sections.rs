@@ -32,12 +32,21 @@ impl View {
 }
 
 impl PageSection {
-    pub const ALL: [Self; 4] = [Self::Result, Self::Browse, Self::Consumers, Self::Lab];
+    pub const ALL: [Self; 5] = [
+        Self::Result,
+        Self::Timeline,
+        Self::Browse,
+        Self::Consumers,
+        Self::Lab,
+    ];
+
+    /// The sections that have a tab, in its order.
+    pub const TABS: [Self; 4] = [Self::Result, Self::Browse, Self::Consumers, Self::Lab];
 
     /// Returns the section that contains a view. Returns `None` for the report and for the
     /// comparison of versions, which opens from the version picker.
     pub fn containing(view: View) -> Option<Self> {
-        Self::ALL
+        Self::TABS
             .into_iter()
             .find(|section| section.views().contains(&view))
     }
@@ -75,7 +84,8 @@ impl PageSection {
     /// Returns the section's ID in the page's markup.
     pub fn id(self) -> &'static str {
         match self {
-            Self::Result | Self::Timeline => "recovery",
+            Self::Result => "result",
+            Self::Timeline => "timeline",
             Self::Browse => "browse",
             Self::Consumers => "consumers",
             Self::Lab => "lab",

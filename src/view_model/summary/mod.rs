@@ -143,6 +143,23 @@ impl Summary {
         self.steps.iter().all(|step| step.starts_broker)
     }
 
+    /// Returns the warning against a supervisor that starts the broker before the steps are done.
+    /// It does not repeat a headline that already forbids the startup.
+    pub fn restart_warning(&self, language: Language) -> Option<Sentence> {
+        let loses = |cause: &ListedCause| cause.costs.tone == Tone::Lost;
+        let must_stay_stopped = match self.action {
+            AdvisedAction::Start => false,
+            AdvisedAction::Unknown => self.causes.iter().any(loses),
+            _ => !self.is_fix_export,
+        };
+        let keys = match (must_stay_stopped, self.tone) {
+            (false, _) => &[][..],
+            (true, Tone::Lost) => &[keys::TO_DO_NO_RESTARTS],
+            (true, _) => &[keys::TO_DO_KEEP_STOPPED, keys::TO_DO_NO_RESTARTS],
+        };
+        join_sentences(keys.iter().map(|key| language.sentence(key, &facts! {})))
+    }
+
     /// Returns the `steps` of the JSON output, which have the commands for either answer to each
     /// question. An operator who has no copy continues after the question.
     pub(crate) fn stated_steps(&self) -> Vec<StatedStep> {
@@ -284,12 +301,6 @@ impl Diagnosed<'_> {
             basis: basis::basis_line(&context),
             ..summary
         }
-    }
-
-    /// Returns true if the steps for either answer to the question repair the store.
-    pub fn advises_repair(self) -> bool {
-        let steps = [self.diagnosis.steps(), self.diagnosis.steps_without_copy()];
-        steps.into_iter().flatten().any(|it| it.repair().is_some())
     }
 
     /// Returns each problem with the indexes of its `findings`, and with its cause and cost in

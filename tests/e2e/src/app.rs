@@ -11,7 +11,7 @@ pub(crate) const IDLE: &str = "html:not([data-pending]):not(:has(#first))";
 /// Returns the section that contains a view. The comparison of versions belongs to no section.
 pub fn section_of(view: &str) -> Option<&'static str> {
     match view {
-        "result" | "recovery" | "plans" | "check" => Some("recovery"),
+        "result" | "recovery" | "plans" | "check" => Some("result"),
         "files" | "partitions" | "messages" | "losses" | "queues" | "index" | "bytes" => {
             Some("browse")
         }

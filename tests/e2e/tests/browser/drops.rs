@@ -85,7 +85,7 @@ fn the_five_files_can_be_dropped_one_at_a_time_in_any_order() -> Result<()> {
             add(&browser, &paths, kind)?;
             has_log |= kind == "commitLog";
             assert_eq!(
-                browser.exists("[data-section='recovery']")?,
+                browser.exists("[data-section='result']")?,
                 has_log,
                 "after {kind}"
             );

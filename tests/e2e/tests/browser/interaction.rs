@@ -45,7 +45,7 @@ fn press_course_contents(browser: &Browser) -> Result<()> {
 
 /// Opens a view with the keyboard: the digit of its section, and then its tab.
 fn press_view(browser: &Browser, view: &str) -> Result<()> {
-    let sections = ["recovery", "browse", "consumers", "lab"];
+    let sections = ["result", "browse", "consumers", "lab"];
     let section = section_of(view).ok_or("the view is in no section")?;
     let digit = sections
         .iter()

@@ -39,6 +39,7 @@ fn assert_clear(browser: &Browser, file: &str) -> Result<Vec<String>> {
     for part in [
         "#verdict",
         "#cause",
+        "#keep-stopped",
         "#fix > li",
         "#map .log",
         "#map [data-problem='1']",

@@ -138,17 +138,18 @@ impl ViewProps {
 
     /// Returns true if this store's own steps repair it.
     pub fn has_repair(&self) -> bool {
-        self.has_own_steps() && self.with_diagnosis(|diagnosed| diagnosed.advises_repair())
+        self.has_own_steps()
+            && self.with_diagnosis(|diagnosed| diagnosed.diagnosis.advises_repair())
+    }
+
+    /// Returns true while a repair is advised whose simulation has not arrived.
+    pub fn awaits_repair(&self) -> bool {
+        self.repaired.is_none() && self.has_repair() && self.loaded.has_file_contents()
     }
 
     /// Returns the state that the route names, if the store has it.
     pub fn state(&self) -> StoreState {
-        match self.route.state {
-            StoreState::Repaired if self.unrepaired.is_none() && !self.has_repair() => {
-                StoreState::Started
-            }
-            state => state,
-        }
+        (self.route.state).if_available(|| self.unrepaired.is_some() || self.has_repair())
     }
 
     /// Returns the properties for the repaired store, if the route names that and it is ready.

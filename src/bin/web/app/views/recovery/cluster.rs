@@ -15,7 +15,7 @@ use storescope::language::{Language, keys};
 use storescope::model::result::advice::AdvisedAction;
 use storescope::view_model::compare::replicas;
 use storescope::view_model::diagram;
-use storescope::view_model::navigation::route::{Navigation, Route, StoreState};
+use storescope::view_model::navigation::route::{Navigation, Route};
 use storescope::view_model::summary::{DescribedStep, Summary};
 use yew::prelude::*;
 
@@ -130,10 +130,7 @@ pub fn ClusterRecovery(props: &ClusterProps) -> Html {
     let sources = (props.cluster.clone(), comparison.clone(), language);
     let summary = use_memo(sources, |_| props.cluster.describe(comparison, language));
     let has_repair = summary.action == AdvisedAction::Repair;
-    let state = match props.route.state {
-        StoreState::Repaired if !has_repair => StoreState::Started,
-        state => state,
-    };
+    let state = props.route.state.if_available(|| has_repair);
     let drawing =
         (width > 0.0).then(|| diagram::replicas::draw_state(comparison, state, language, width));
     let is_past = props.way_back.is_some();
@@ -193,7 +190,7 @@ fn render_steps(summary: &Summary, props: &ClusterProps) -> Html {
     let render = |steps: &[DescribedStep]| steps.iter().map(render_step).collect();
     html! {
         <>
-            { props.way_back.clone() }
+            { props.way_back.clone().or_else(|| steps::render_restart_warning(summary, language)) }
             { steps::render_question_and_steps(summary, language, render) }
             { steps::render_conditions(&summary.conditions) }
             { props.write_up.clone() }

@@ -75,13 +75,14 @@ fn StoreRecovery(view: &ViewProps) -> Html {
         ),
     };
     let is_edited = !view.loaded.options.has_no_store_edits();
+    let on_select = summary.map_or_else(Callback::noop, |it| select_problem(view, it, selected));
     let what_to_do = html! {
         <>
             if let Some(summary) = summary {
                 <problems::Problems causes={summary.causes.clone()}
                     other_costs={summary.other_costs.clone()} language={view.language}
                     is_past={view.loaded.starts_in_the_past()} {selected} details={Some(details)}
-                    on_select={select_problem(view, summary, selected)} />
+                    on_select={on_select.clone()} />
             } else if !is_edited {
                 <p class="quiet">{ view.language.text(keys::ADVICE_WORKING) }</p>
             }
@@ -106,6 +107,7 @@ fn StoreRecovery(view: &ViewProps) -> Html {
             </>
         },
         selected,
+        on_select,
     };
     let shown = view.after_repair().unwrap_or_else(|| view.clone());
     html! { <TimelineView view={shown} store={view.clone()} {advice} {around} /> }

@@ -12,16 +12,13 @@ pub fn RemainingLossesButton(view: &ViewProps) -> Html {
     // There is no state while the worker is writing the list.
     let state = use_state(|| Some(DownloadState::Idle));
     let onclick = {
-        let (state, queries) = (state.clone(), view.queries.clone());
+        let (state, queries) = (state.clone(), view.queries.after_repair());
         Callback::from(move |_: MouseEvent| {
             let state = state.clone();
             state.set(None);
-            let query = query::AfterRepair {
-                query: query::ExportLosses {
-                    filter: Box::default(),
-                    format: ExportFormat::Csv,
-                },
-                is_after_repair: true,
+            let query = query::ExportLosses {
+                filter: Box::default(),
+                format: ExportFormat::Csv,
             };
             queries.send(query, move |reply| {
                 state.set(Some(match reply {

@@ -29,13 +29,22 @@ pub fn render_steps(view: &ViewProps, summary: Option<&Summary>) -> Html {
     let render = |steps: &[DescribedStep]| render_each_step(view, summary, steps);
     html! {
         <>
-            if view.loaded.starts_in_the_past() { { render_way_back(view) } }
+            if view.loaded.starts_in_the_past() {
+                { render_way_back(view) }
+            } else {
+                { render_restart_warning(summary, view.language) }
+            }
             if starts_at_once { { render_conditions(&summary.conditions) } }
             { render_question_and_steps(summary, view.language, render) }
             if !starts_at_once { { render_conditions(&summary.conditions) } }
             { render_way_to_consumers(view) }
         </>
     }
+}
+
+pub fn render_restart_warning(summary: &Summary, language: Language) -> Option<Html> {
+    let warning = summary.restart_warning(language)?;
+    Some(html! { <p id="keep-stopped">{ sentence::render_sentence(&warning) }</p> })
 }
 
 /// Renders the question with its two buttons, and the steps for the chosen reply.

@@ -137,7 +137,7 @@ fn render_section_tabs(
     };
     html! {
         <nav class="sections" aria-label={language.text(keys::SECTION_LABEL)}>
-            { for PageSection::ALL.into_iter().filter_map(tab) }
+            { for PageSection::TABS.into_iter().filter_map(tab) }
         </nav>
     }
 }

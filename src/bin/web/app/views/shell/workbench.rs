@@ -367,7 +367,7 @@ fn schedule_background_jobs(ctx: &Context<OpenStoreScreen>) -> Option<Timeout> {
 }
 
 fn all_views(props: &ViewProps) -> Vec<View> {
-    let views = PageSection::ALL
+    let views = PageSection::TABS
         .into_iter()
         .flat_map(|section| props.loaded.available_views_in_section(section));
     views.chain([View::Releases]).collect()
@@ -404,8 +404,7 @@ impl OpenStoreScreen {
     }
 
     fn request_repaired_once(&mut self, ctx: &Context<Self>) {
-        let view = self.view_props(ctx);
-        if !self.has_requested_repaired && view.has_repair() && view.loaded.has_file_contents() {
+        if !self.has_requested_repaired && self.view_props(ctx).awaits_repair() {
             self.has_requested_repaired = true;
             let reply = ctx.link().callback(Msg::Repaired);
             ctx.props().simulate_repair.emit(reply);
@@ -542,7 +541,7 @@ fn copy_action(text: Option<String>) -> Msg {
 /// Returns the first view of the section that a digit selects. Sections are counted from 1.
 fn view_for_digit(digit: &str, props: &ViewProps) -> Option<View> {
     let index = digit.parse::<usize>().ok()?.checked_sub(1)?;
-    let section = *PageSection::ALL.get(index)?;
+    let section = *PageSection::TABS.get(index)?;
     props.loaded.available_views_in_section(section).next()
 }
 

@@ -64,6 +64,8 @@ pub struct Surroundings {
     pub footer: Html,
     /// The number of the selected problem.
     pub selected: Option<usize>,
+    /// Selects the problem with that number, or deselects it.
+    pub on_select: Callback<usize>,
 }
 
 /// The component that lays out the Recovery screen of one store, and plays its recovery.
@@ -162,12 +164,8 @@ impl Component for TimelineView {
                 self.run(ctx, command)
             }),
             Msg::Track(TrackEvent::Row(action)) if let Some(number) = action.problem() => {
-                let TimelineProps { store, around, .. } = ctx.props();
-                let pins = ctx.props().pins();
-                let pin = pins.iter().find(|pin| pin.number == number);
-                let pin = pin.filter(|_| around.selected != Some(number));
                 self.tab = Some(Tab::WhatToDo);
-                store.navigate_to(route_to_problem(store, pin));
+                ctx.props().around.on_select.emit(number);
                 true
             }
             Msg::Tab(tab) => {
@@ -230,12 +228,6 @@ impl Component for TimelineView {
 impl TimelineProps {
     fn pins(&self) -> &[Pin] {
         self.advice.as_ref().as_ref().map_or(&[], |it| &it.pins)
-    }
-
-    /// Returns true while a repair is advised whose simulation has not arrived.
-    fn awaits_repair(&self) -> bool {
-        let store = &self.store;
-        store.repaired.is_none() && store.has_repair() && store.loaded.has_file_contents()
     }
 
     /// Says why the tracks lack the repaired startup, although it is wanted.
@@ -318,7 +310,7 @@ impl TimelineView {
             range: self.viewport.range,
             filter: row_filter(view),
             // A picture has both outcomes, so it waits for the second.
-            picture: (self.picture.request).filter(|_| !ctx.props().awaits_repair()),
+            picture: (self.picture.request).filter(|_| !store.awaits_repair()),
             plans: plans.filter(|_| store.has_own_steps()),
             unrepaired: store.loaded.clone(),
             repaired: repaired.filter(|_| store.has_repair()),
