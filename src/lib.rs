@@ -55,6 +55,7 @@
 //! | module | responsibility |
 //! |---|---|
 //! | `tool` | Holds the version of the running program. |
+//! | `collections` | Provides sorted maps, sets and sorts that compile to little code. |
 //! | `decode` | Decodes bytes into named fields. |
 //! | `store` | Reads the input files from directories or archives, and keeps simulated writes in memory. |
 //! | `rocksdb` | Reads keys and values from RocksDB files. |
@@ -115,6 +116,7 @@ pub mod broker;
 pub mod capsule;
 #[doc(hidden)]
 pub mod cluster;
+mod collections;
 mod compat;
 #[doc(hidden)]
 pub mod contents;

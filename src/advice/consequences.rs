@@ -2,16 +2,16 @@
 //! their findings state, but that no simulation counts.
 
 use super::{Diagnosis, Headline, Problem, WaitReason};
+use crate::collections::{SortedMap, SortedSet};
 use crate::model::effect::{ClaimSubject, Cure, Effect, When};
 use crate::model::harm::{Harm, HarmClass};
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::outcome::EndKind;
 use crate::model::result::problem::{CauseKind, Cost, Origin, Remedy, total_costs};
 use crate::model::{Finding, history, ids};
-use std::collections::{BTreeMap, BTreeSet};
 
 /// Each harm, with its amount if that is known.
-type Harms = BTreeMap<Harm, Option<u64>>;
+type Harms = SortedMap<Harm, Option<u64>>;
 
 /// What some problems lead to.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -84,7 +84,7 @@ impl Diagnosis {
         });
 
         // The simulation leaves out the steps that are done by hand. None brings a record back.
-        let by_hand: BTreeSet<Harm> = remedies()
+        let by_hand: SortedSet<Harm> = remedies()
             .filter_map(|remedy| remedy.finding()?.harm())
             .collect();
         let is_final = |harm: &Harm| Harm::OF_LOSSES.contains(harm) || *harm == Harm::Redelivery;

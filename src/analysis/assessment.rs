@@ -3,6 +3,7 @@
 
 use super::Analysis;
 use crate::broker::RecoveryResult;
+use crate::collections::SortedMap;
 use crate::contents::loss_table::{LostTopic, LostTopics};
 use crate::lab::{self, SimulationError};
 use crate::model::result::losses::Loss;
@@ -11,7 +12,6 @@ use crate::model::result::plan::Plan;
 use crate::model::{Outcome, Progress};
 use crate::planner::assessment::assess;
 use crate::view_model::text::fill_sentences;
-use std::collections::BTreeMap;
 
 /// The number of lost messages that are kept individually. Further ones are merged into ranges of
 /// consecutive offsets per queue.
@@ -83,7 +83,7 @@ pub(super) struct LossRunCollector {
     /// losses end.
     last: Option<Loss>,
     /// The losses that were merged into ranges of consecutive offsets, by topic and queue.
-    others: BTreeMap<(String, i32), Vec<Loss>>,
+    others: SortedMap<(String, i32), Vec<Loss>>,
 }
 
 impl LossRunCollector {

@@ -2,6 +2,7 @@
 //! begins and ends and what kind it is.
 
 use super::Analysis;
+use crate::collections::Order;
 use crate::contents::log_records::{LogPoint, LogRecord};
 use crate::contents::loss_map::{DamagedRange, DiagramRowLosses, LossClass, LossMap};
 use crate::evidence::Evidence;
@@ -147,6 +148,6 @@ fn suspects(losses: Option<&DiagramRowLosses>, truncations: &[i64]) -> Vec<Suspe
             LossClass::Unreachable | LossClass::Undelivered => None,
         }));
     }
-    suspects.sort_by_key(|suspect| suspect.from);
+    suspects.order_by_key(|suspect| suspect.from);
     suspects
 }

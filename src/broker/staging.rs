@@ -1,6 +1,7 @@
 //! Changes to a store that are not written yet. Unlike a list of edits, they do not hold the new
 //! bytes in memory.
 
+use crate::collections::SortedMap;
 use crate::model::edit::Edit;
 use crate::store::spliced::{FileSlice, SplicedFile};
 use crate::store::{ReadAt, ReadError, Store, StorePath};
@@ -11,7 +12,7 @@ use std::rc::Rc;
 pub struct Staging {
     original: Store,
     /// The content of each changed path, or `None` if the file is deleted.
-    files: BTreeMap<StorePath, Option<SplicedFile>>,
+    files: SortedMap<StorePath, Option<SplicedFile>>,
     touched: BTreeSet<StorePath>,
 }
 
@@ -29,7 +30,7 @@ impl Staging {
     pub(crate) fn new(original: Store) -> Self {
         Self {
             original,
-            files: BTreeMap::new(),
+            files: SortedMap::new(),
             touched: BTreeSet::new(),
         }
     }

@@ -4,6 +4,7 @@
 use super::{
     BYTES_FILE, EVIDENCE_FILE, MANIFEST_FILE, Manifest, ManifestFile, SCHEMA, names, stored,
 };
+use crate::collections::{Order, SortedMap};
 
 use crate::evidence::Evidence;
 use crate::evidence::aliases::{AliasTable, Aliases};
@@ -15,7 +16,6 @@ use crate::store::as_zip::write_zip;
 use crate::store::in_page::embed_zip_in_html;
 use crate::store::{ReadError, Store, StorePath, read_range};
 use crate::view_model::summary::edited_notice_from_findings;
-use std::collections::BTreeMap;
 use std::io::Write;
 use std::ops::Range;
 
@@ -150,7 +150,7 @@ fn read_included_bytes(store: &Store, ranges: &RangesByFile) -> Result<Vec<u8>, 
 /// Describes each file of the store, with its checksum and its included `ranges`.
 fn manifest_files(store: &Store, evidence: &Evidence, ranges: &RangesByFile) -> Vec<ManifestFile> {
     let inputs = evidence.inputs.iter().flatten();
-    let checksums: BTreeMap<_, _> = inputs.map(|input| (&input.path, &input.sha256)).collect();
+    let checksums: SortedMap<_, _> = inputs.map(|input| (&input.path, &input.sha256)).collect();
     let start_and_length =
         |range: &Range<u64>| (range.start, range.end.saturating_sub(range.start));
     // The files of another capsule lack most of their bytes.
@@ -218,7 +218,7 @@ impl PackedCapsule {
     }
 }
 
-type RangesByFile = BTreeMap<StorePath, Vec<Range<u64>>>;
+type RangesByFile = SortedMap<StorePath, Vec<Range<u64>>>;
 
 /// Chooses the byte ranges to save with an analysis. A small store is included completely. For a
 /// large store, each of the [`wanted_ranges`] is included with its context, unless it exceeds the
@@ -286,7 +286,7 @@ fn referenced_input_locations(evidence: &Evidence) -> impl Iterator<Item = &Loca
 
 /// Sorts ranges and merges those that overlap or touch.
 fn merge_ranges(pieces: &mut Vec<Range<u64>>) {
-    pieces.sort_by_key(|piece| piece.start);
+    pieces.order_by_key(|piece| piece.start);
     let mut merged: Vec<Range<u64>> = Vec::new();
     for piece in pieces.drain(..) {
         match merged.last_mut() {

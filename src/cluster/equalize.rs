@@ -13,6 +13,7 @@ use super::patches::{Damage, LogPlan};
 use super::peer::{Detail, Peer, Reply, Request, Result, ask_each, garbled};
 use super::survey::{SharedLog, Survey};
 use super::wiped_quorum::WipedQuorum;
+use crate::collections::{Order, SortedMap};
 use crate::contents::replicas::ReplicaComparison;
 use crate::contents::rows::Explanation;
 use crate::decode::num::u64_of;
@@ -77,7 +78,7 @@ impl Equalizer {
             None => None,
         };
         let first_pass = Pass {
-            repairers: &BTreeMap::new(),
+            repairers: &SortedMap::new(),
             damage: Damage::Keep,
             refused: &self.refused,
         };
@@ -126,7 +127,7 @@ impl Equalizer {
 #[derive(Clone, Copy)]
 struct Pass<'p> {
     /// The node that has repaired each log.
-    repairers: &'p BTreeMap<String, usize>,
+    repairers: &'p SortedMap<String, usize>,
     damage: Damage,
     refused: &'p BTreeSet<String>,
 }
@@ -168,7 +169,7 @@ fn copy_and_check(
     {
         return Err(unequal(log, survey.name(refusal.node())));
     }
-    let promised: BTreeMap<_, _> = planned
+    let promised: SortedMap<_, _> = planned
         .iter()
         .map(|(log, plan)| ((*log, plan.id.clone()), plan.end))
         .collect();
@@ -208,8 +209,8 @@ pub(super) fn copy(
     plans: Vec<(&str, LogPlan)>,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<()> {
-    let mut routes: BTreeMap<(usize, Vec<usize>), Route> = BTreeMap::new();
-    let mut changes: BTreeMap<usize, BTreeMap<_, _>> = BTreeMap::new();
+    let mut routes: SortedMap<(usize, Vec<usize>), Route> = SortedMap::new();
+    let mut changes: SortedMap<usize, BTreeMap<_, _>> = SortedMap::new();
     let mut state = Progress { bytes: 0, of: 0 };
     for (log, plan) in plans {
         for transfer in plan.transfers.into_values() {
@@ -261,7 +262,7 @@ fn repair_on_one_node(
     peers: &mut [&mut dyn Peer],
     survey: &Survey,
     refused: &BTreeSet<String>,
-) -> Result<BTreeMap<String, usize>> {
+) -> Result<SortedMap<String, usize>> {
     let proposals = ask_each(peers, |node| {
         let may_repair = |log: &&SharedLog| {
             let end = log.copies.iter().map(|copy| copy.log.end()).max();
@@ -291,8 +292,8 @@ fn repair_on_one_node(
                 .map(|(log, restored)| (restored, log, node)),
         );
     }
-    offers.sort();
-    let repairers: BTreeMap<_, _> = offers
+    offers.order();
+    let repairers: SortedMap<_, _> = offers
         .into_iter()
         .map(|(_, log, node)| (log, node))
         .collect();

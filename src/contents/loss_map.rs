@@ -1,6 +1,7 @@
 //! The map of each log: where it is damaged, and where its lost messages are. Every picture reads
 //! it. Lost messages may be merged into fewer ranges for drawing, but damage is exact.
 
+use crate::collections::Order;
 use crate::model::result::damage::DamageKind;
 use crate::model::result::losses::{Loss, LossFate, Slot};
 use crate::model::retention::ScheduledDeletion;
@@ -77,7 +78,7 @@ impl LossRanges {
         self.ranges = self.ranges();
         let pairs = self.ranges.iter().zip(self.ranges.iter().skip(1));
         let mut gaps: Vec<i64> = pairs.map(|(a, b)| b.from.saturating_sub(a.to)).collect();
-        gaps.sort_by_key(|gap| Reverse(*gap));
+        gaps.order_by_key(|gap| Reverse(*gap));
         if let Some(&gap) = gaps.get(kept) {
             merge_ranges(&mut self.ranges, gap);
             self.is_merged = true;
@@ -87,7 +88,7 @@ impl LossRanges {
     /// Returns the ranges in order.
     pub(crate) fn ranges(&self) -> Vec<LossRange> {
         let mut ranges = self.ranges.clone();
-        ranges.sort();
+        ranges.order();
         merge_ranges(&mut ranges, 0);
         ranges
     }

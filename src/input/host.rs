@@ -2,6 +2,7 @@
 
 use super::{BrokerList, OpenedStore, owners};
 use crate::broker::{BrokerModel, RecoveryOptions};
+use crate::collections::Order;
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::model::result::destruction::{Deletion, Destruction};
@@ -39,7 +40,7 @@ impl BrokerList<'_> {
             return self.open_default_store(input, found, options, findings);
         }
         let main = main.cloned().unwrap_or_else(|| StorePath::new("(absent)"));
-        folders.sort();
+        folders.order();
         let mut opened = if folders.len() > 1 {
             self.open_multi_folder_store(&input, &main, &folders, options, findings)
         } else {

@@ -1,5 +1,6 @@
 //! Finds the broker's own log among the input files, with its rotated and gzipped predecessors.
 
+use crate::collections::Order;
 use crate::decode::text;
 use crate::facts;
 use crate::model::{Finding, Severity, ids};
@@ -54,7 +55,7 @@ fn log_files_newest_first<'s>(
         .files()
         .filter_map(|(path, file)| Some((rotation_age(path.name(), name)?, path, file)))
         .collect();
-    files.sort_by_cached_key(|(age, ..)| age.clone());
+    files.order_by_cached_key(|(age, ..)| age.clone());
     // Keep only one broker's logs, because the input may hold several. RocketMQ moves its rotated
     // logs into the subdirectory `otherdays`.
     let Some((_, newest_path, _)) = files.first() else {

@@ -209,15 +209,15 @@ pub use crate::compat::language::root::*;
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::collections::{BTreeMap, BTreeSet};
+    use crate::collections::{SortedMap, SortedSet};
 
     #[test]
     fn the_two_texts_of_a_key_have_the_same_slots() {
-        let chinese: BTreeMap<_, _> = Language::Chinese.texts().collect();
+        let chinese: SortedMap<_, _> = Language::Chinese.texts().collect();
         // A short form is a part of another text, and the languages may divide that differently.
         let texts = Language::English.texts();
         for (key, english) in texts.filter(|(key, _)| !key.starts_with(tables::SHORT_PREFIX)) {
-            let slots = |text| sentence::slots(text).into_iter().collect::<BTreeSet<_>>();
+            let slots = |text| sentence::slots(text).into_iter().collect::<SortedSet<_>>();
             assert_eq!(slots(english), slots(chinese[key]), "slots of {key}");
         }
     }

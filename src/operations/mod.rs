@@ -8,6 +8,7 @@ pub(crate) use salvage::salvager_for;
 pub use salvage::{copy_layout, export_intact_messages};
 
 use crate::broker::{BadRequest, BrokerModel, RecoveryOptions, RecoveryResult};
+use crate::collections::Order;
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::evidence::Evidence;
 use crate::facts;
@@ -250,7 +251,7 @@ pub fn consumer_offsets(
     let mut positions =
         model_for(original, options).consumer_offsets(original, started, options)?;
     failed_reads::add_failed_read_findings(original, &mut positions.findings);
-    positions.findings.sort_by_key(|finding| finding.severity);
+    positions.findings.order_by_key(|finding| finding.severity);
     Ok(ConsumerOffsets {
         schema: SCHEMA.to_owned(),
         broker: Some(started.outcome.broker.clone()),
@@ -283,7 +284,7 @@ pub fn check(
         Err(error) => checked.findings.push(Finding::failed_read(error)),
     }
     failed_reads::add_failed_read_findings(store, &mut checked.findings);
-    checked.findings.sort_by_key(|finding| finding.severity);
+    checked.findings.order_by_key(|finding| finding.severity);
     Ok(checked)
 }
 
@@ -314,6 +315,6 @@ pub fn check_store_with_outcome(
         report.findings.splice(0..0, findings);
     }
     failed_reads::add_failed_read_findings(store, &mut report.findings);
-    report.findings.sort_by_key(|finding| finding.severity);
+    report.findings.order_by_key(|finding| finding.severity);
     Ok(report)
 }

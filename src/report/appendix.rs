@@ -5,6 +5,7 @@ use super::document::{
     ColumnKey, Document, MAX_ROWS, count_cell, join_sentences, monospace, optional_count_cell,
 };
 use super::{ReportContext, consequences};
+use crate::collections::{Order, SortedMap};
 use crate::evidence::inputs;
 use crate::facts;
 use crate::language::{Language, Sentence, keys, numbers};
@@ -18,7 +19,6 @@ use crate::view_model::compare::side_by_side;
 use crate::view_model::layout::map_table::fate_id;
 use crate::view_model::layout::selection;
 use crate::view_model::{Tone, text};
-use std::collections::BTreeMap;
 
 const MAX_VERSION_ROWS: usize = 10;
 /// This many findings of one kind share a row, which names the first places.
@@ -55,7 +55,7 @@ pub(super) fn write_appendix(report: &ReportContext<'_>, document: &mut Document
 
 /// Returns the rows of the findings, the most severe first. Repeated findings share a row.
 fn finding_rows(mut findings: Vec<&Finding>, language: Language) -> Vec<[Sentence; 3]> {
-    findings.sort_by_key(|finding| finding.severity);
+    findings.order_by_key(|finding| finding.severity);
     let mut groups: Vec<Vec<&Finding>> = Vec::new();
     for finding in findings {
         let is_alike = |other: &&Finding| {
@@ -194,7 +194,7 @@ fn decisive_step_rows(report: &ReportContext<'_>) -> Vec<[Sentence; 4]> {
         step.phase != Phase::Shutdown
             && (step.number == deciding || steps::tone(outcome, step) != Tone::Plain)
     };
-    let mut steps_by_rule: BTreeMap<&str, Vec<&Step>> = BTreeMap::new();
+    let mut steps_by_rule: SortedMap<&str, Vec<&Step>> = SortedMap::new();
     for step in outcome.trace.steps.iter().filter(is_decisive) {
         steps_by_rule.entry(&step.rule).or_default().push(step);
     }
@@ -207,7 +207,7 @@ fn decisive_step_rows(report: &ReportContext<'_>) -> Vec<[Sentence; 4]> {
             }
         }
     }
-    rows.sort_by_key(|(number, _)| *number);
+    rows.order_by_key(|(number, _)| *number);
     rows.into_iter().map(|(_, row)| row).collect()
 }
 
@@ -321,7 +321,7 @@ fn write_changed_files(report: &ReportContext<'_>, document: &mut Document) {
         .iter()
         .filter(|file| !matches!(file.fate, Fate::Kept | Fate::Ignored))
         .collect();
-    files.sort_by_cached_key(|file| {
+    files.order_by_cached_key(|file| {
         let is_log = file.is_log_file();
         // `false` sorts first.
         (file.fate != Fate::Refused, !is_log, file.fate != Fate::Cut)

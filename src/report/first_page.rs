@@ -3,6 +3,7 @@
 use super::document::{Block, ColumnKey, Document, count_cell, join_sentences};
 use super::picture::{figure_tracks, result_diagram};
 use super::{ReportContext, ReportOptions};
+use crate::collections::Order;
 use crate::contents::loss_table::LostTopic;
 use crate::facts;
 use crate::language::{Sentence, keys, numbers};
@@ -237,7 +238,7 @@ fn write_warnings(report: &ReportContext<'_>, summary: &Summary, document: &mut 
     // Warnings about retention come first, because data that is deleted soon after startup matters
     // more than what recovery itself does.
     let mut warnings: Vec<_> = summary.warnings.iter().collect();
-    warnings.sort_by_cached_key(|warning| !warning.finding.is_later());
+    warnings.order_by_cached_key(|warning| !warning.finding.is_later());
     let mut items: Vec<Sentence> = warnings
         .iter()
         .take(MAX_WARNINGS)

@@ -41,6 +41,7 @@ pub use picture::Figure;
 pub use saved_picture::{PictureOptions, saved_outcomes, saved_picture, timeline_svg};
 
 use crate::advice::Diagnosis;
+use crate::collections::SortedSet;
 use crate::contents::log_records::{LogWindow, WindowRequest};
 use crate::contents::loss_table::{LostTopic, LostTopics};
 use crate::contents::repaired::RepairedStartup;
@@ -60,7 +61,6 @@ use document::{Block, Document};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::cell::LazyCell;
-use std::collections::BTreeSet;
 
 /// The file format of a report.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -193,7 +193,7 @@ fn remove_unused_inputs(evidence: &mut Evidence) {
     let Some(input_files) = &mut evidence.inputs else {
         return;
     };
-    let used_paths: BTreeSet<&StorePath> = evidence
+    let used_paths: SortedSet<&StorePath> = evidence
         .outcome
         .files
         .iter()

@@ -4,6 +4,7 @@ use super::faults::{location_facts, log_faults, offset_for_text, place_of_loss};
 use super::findings::{identity, origin_of, partition_of, scope_of_file, stated_scopes};
 use super::join::{attach, hides_history_of, leaves_messages_unserved, position_of};
 use super::tally::{LossTally, Share};
+use crate::collections::{Order, SortedSet};
 use crate::facts;
 use crate::model::Scope;
 use crate::model::effect::Cure;
@@ -19,7 +20,6 @@ use crate::model::result::outcome::{EndKind, Fate};
 use crate::model::result::plan::Plan;
 use crate::model::result::problem::{Cause, CauseKind, Origin, Problem, Remedy};
 use crate::model::{Fact, Finding, Location, Outcome, Severity};
-use std::collections::BTreeSet;
 
 /// The harms that a plan counts as a whole, and not message by message.
 const SIDE_EFFECTS: [Harm; 12] = [
@@ -152,7 +152,7 @@ impl<'s> StartupProblems<'s> {
                 && (note.has_cure(Cure::Repair) || note.is(FindingRole::OutdatedRepair))
         };
         let open: Vec<&Finding> = open.iter().filter(|it| it.is_serious()).collect();
-        let known = BTreeSet::from_iter(open.iter().map(|it| identity(outcome, it)));
+        let known = SortedSet::from_iter(open.iter().map(|it| identity(outcome, it)));
         let others = outcome
             .findings
             .iter()
@@ -162,7 +162,7 @@ impl<'s> StartupProblems<'s> {
         let mut all = Vec::from_iter(open.into_iter().map(|finding| (finding, true)));
         all.extend(others.map(|finding| (finding, finding.blocks_startup())));
         // A finding can only follow from one that is already there.
-        all.sort_by_key(|(finding, _)| {
+        all.order_by_key(|(finding, _)| {
             finding.is(FindingRole::UnknownToMetadata)
                 || finding.is(FindingRole::FollowsLoss)
                 || origin_of(finding) == Origin::Crash

@@ -4,6 +4,7 @@ mod buffer;
 
 use super::filter::Filter;
 use super::loss_map::LossMap;
+use crate::collections::Order;
 use crate::model::result::losses::{Loss, LossFate};
 use crate::store::ReadError;
 use buffer::LossBuffer;
@@ -138,7 +139,7 @@ impl LostTopics {
     /// Returns up to `limit` topics, those with the most losses first.
     pub fn top_by_losses(&self, limit: usize) -> Vec<LostTopic> {
         let mut topics: Vec<_> = self.0.iter().collect();
-        topics.sort_by_key(|(_, topic)| Reverse(topic.lost));
+        topics.order_by_key(|(_, topic)| Reverse(topic.lost));
         let named = topics.into_iter().map(|(name, counted)| LostTopic {
             topic: name.clone(),
             ..counted.clone()
@@ -295,6 +296,7 @@ pub use crate::compat::contents::loss_table::*;
 mod tests {
     use super::super::filter::TextPattern;
     use super::*;
+    use crate::collections::SortedMap;
     use crate::model::result::losses::{LossEvidence, Slot};
 
     fn loss(topic: &str, queue_offset: i64, fate: LossFate) -> Loss {
@@ -456,7 +458,7 @@ mod tests {
             0
         );
         let topics = table.lost.topics.top_by_losses(1);
-        let hours = BTreeMap::from([(0, 2)]);
+        let hours = SortedMap::from([(0, 2)]);
         assert_eq!((topics[0].topic.as_str(), topics[0].lost), ("Orders", 2));
         assert_eq!((topics[0].readable, &topics[0].hours), (1, &hours));
         let second = table.rows(&LossFilter::default(), 1..2).rows;
@@ -479,7 +481,7 @@ mod tests {
             lost.add(&gone, &clock);
         }
         let topic = lost.top_by_losses(1).remove(0);
-        assert_eq!(topic.hours, BTreeMap::from([(HOUR, 1)]));
+        assert_eq!(topic.hours, SortedMap::from([(HOUR, 1)]));
         assert_eq!(topic.between, Some((HOUR + 2, 3 * HOUR)));
         assert_eq!(topic.timeless, 1, "no later time is known");
     }

@@ -1,6 +1,7 @@
 //! Decides whether retention after startup is routine, or a cost of the outage or of the settings.
 
 use crate::broker::advisor::SimulatedStartup;
+use crate::collections::SortedMap;
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::facts;
 use crate::kafka::analysis::consumer::{LoadedBroker, ServedPartition, batch_timestamp_at_offset};
@@ -13,7 +14,6 @@ use crate::kafka::startup::segment::LogSegment;
 use crate::model::retention::{DeletionReason, Downtime, RetentionForecast};
 use crate::model::{Finding, Severity};
 use crate::store::ReadError;
-use std::collections::BTreeMap;
 
 /// What the forecast of retention means for the advice.
 #[derive(Default)]
@@ -41,7 +41,7 @@ pub(super) fn assess_expiry(
     let progress = &mut |_| {};
     let mut broker = loaded.context_for_reading(trial.edited, &stage.after, progress);
     let downtime = downtime(&mut broker, loaded, now);
-    let mut committed: BTreeMap<(&str, i32), Vec<i64>> = BTreeMap::new();
+    let mut committed: SortedMap<(&str, i32), Vec<i64>> = SortedMap::new();
     for row in &offsets.groups {
         committed
             .entry((&row.topic, row.queue_id))

@@ -2,6 +2,7 @@
 //! notices none of this, and starts with an empty log in their place.
 
 use super::metadata::MetadataLoss;
+use crate::collections::Order;
 use crate::facts;
 use crate::kafka::format::index::OFFSET_ENTRY;
 use crate::kafka::format::layout::{self, DirSuffix, SnapshotState};
@@ -183,7 +184,7 @@ pub(super) fn users_first<T>(
     mut items: Vec<T>,
     path: impl Fn(&T) -> &StorePath,
 ) -> impl Iterator<Item = T> {
-    items.sort_by_key(|item| is_internal(path(item)));
+    items.order_by_key(|item| is_internal(path(item)));
     items.into_iter()
 }
 

@@ -7,6 +7,7 @@
 
 use super::offset_set::OffsetSet;
 use super::tiered::LostEpochs;
+use crate::collections::{Order, SortedMap, SortedSet};
 use crate::kafka::format::batch::{CODEC_MASK, HEADER};
 use crate::kafka::format::compression::Codec;
 use crate::kafka::format::layout::{DirSuffix, GROUPS_TOPIC, PartitionDirName, TRANSACTIONS_TOPIC};
@@ -29,7 +30,7 @@ use crate::model::result::effects::ReplicationRole;
 use crate::model::versions::release::ActiveRules;
 use crate::store::overlay::Overlay;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 /// The default of `max.partition.fetch.bytes`.
@@ -64,9 +65,9 @@ pub(crate) struct ServedPartition {
     /// The transactions that have not ended, the oldest first.
     pub open_transactions: Vec<OpenTransaction>,
     /// The last offset that the broker knows of each idempotent producer, by producer id.
-    pub producer_offsets: BTreeMap<i64, i64>,
+    pub producer_offsets: SortedMap<i64, i64>,
     /// The time of each producer's last marker, if that is known.
-    pub last_markers_ms: BTreeMap<i64, i64>,
+    pub last_markers_ms: SortedMap<i64, i64>,
     pub replication: ReplicationRole,
     /// The start offset of each leader epoch.
     pub epochs: BTreeMap<i32, i64>,
@@ -117,12 +118,12 @@ impl OpenTransaction {
             })
         });
         let mut open: Vec<Self> = open.collect();
-        open.sort_by_key(|open| open.first_offset);
+        open.order_by_key(|open| open.first_offset);
         open
     }
 }
 
-fn last_offsets_of_producers(log: &PartitionLog) -> BTreeMap<i64, i64> {
+fn last_offsets_of_producers(log: &PartitionLog) -> SortedMap<i64, i64> {
     let producers = log.producers.by_id().into_iter();
     let batches = producers.filter_map(|(id, entry)| Some((id, entry.batches.back()?)));
     let sequenced = batches.filter(|(_, batch)| batch.last_sequence >= 0);
@@ -131,7 +132,7 @@ fn last_offsets_of_producers(log: &PartitionLog) -> BTreeMap<i64, i64> {
         .collect()
 }
 
-fn last_markers_of_producers(log: &PartitionLog) -> BTreeMap<i64, i64> {
+fn last_markers_of_producers(log: &PartitionLog) -> SortedMap<i64, i64> {
     let producers = log.producers.by_id().into_iter();
     producers
         .filter_map(|(id, entry)| Some((id, entry.last_marker_ms?)))
@@ -253,9 +254,9 @@ impl LoadedBroker {
 
     /// Returns the assigned partitions that the broker creates without records, because their
     /// folder is absent or stray, and that no leader fills again.
-    pub fn recreated_partitions(&self) -> BTreeSet<&StorePath> {
+    pub fn recreated_partitions(&self) -> SortedSet<&StorePath> {
         let served = self.partitions.iter().filter(|log| !log.is_stray);
-        let served: BTreeSet<&StorePath> = served.map(|log| &log.dir).collect();
+        let served: SortedSet<&StorePath> = served.map(|log| &log.dir).collect();
         (self.assigned_roles.iter())
             .filter(|(dir, role)| *role == ReplicationRole::OnlyCopy && !served.contains(dir))
             .map(|(dir, _)| dir)

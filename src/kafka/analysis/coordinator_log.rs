@@ -3,11 +3,11 @@
 
 use super::consumer::{LoadedBroker, OpenTransaction};
 use super::intact_batches::for_each_intact_record;
+use crate::collections::SortedMap;
 use crate::kafka::format::layout::{self, PartitionDirName};
 use crate::kafka::format::transaction_record::{self, TransactionRecord, TransactionStatus};
 use crate::store::{ReadError, Store};
 use std::cell::OnceCell;
-use std::collections::BTreeMap;
 
 /// The tolerance for a record timestamp that precedes the start of its transaction. A producer sets
 /// the timestamp before it registers the partition with the coordinator, and its clock may differ
@@ -79,7 +79,7 @@ impl TransactionDecision {
 pub(crate) struct TransactionCoordinatorLog<'s> {
     store: &'s Store,
     /// Each producer's transactions in order.
-    producers: OnceCell<Result<BTreeMap<i64, Vec<TransactionDecision>>, ReadError>>,
+    producers: OnceCell<Result<SortedMap<i64, Vec<TransactionDecision>>, ReadError>>,
 }
 
 impl<'s> TransactionCoordinatorLog<'s> {
@@ -194,8 +194,8 @@ fn transaction_after_marker<'t>(
 /// Returns the transactions of each producer, from the intact batches of `__transaction_state`.
 fn read_transaction_decisions(
     store: &Store,
-) -> Result<BTreeMap<i64, Vec<TransactionDecision>>, ReadError> {
-    let mut producers: BTreeMap<i64, Vec<TransactionDecision>> = BTreeMap::new();
+) -> Result<SortedMap<i64, Vec<TransactionDecision>>, ReadError> {
+    let mut producers: SortedMap<i64, Vec<TransactionDecision>> = SortedMap::new();
     for_each_intact_record(store, layout::TRANSACTIONS_TOPIC, &mut |_, record| {
         let value = record.value.as_deref();
         if let Some(record) = value.and_then(transaction_record::decode_transaction_record) {

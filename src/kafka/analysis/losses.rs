@@ -18,6 +18,7 @@ use super::transactions::{
     TransactionHistory, TransactionOutcome, TransactionSpan, read_aborted_transactions,
 };
 use crate::broker::RecoveryResult;
+use crate::collections::{Order, SortedMap, SortedSet};
 use crate::facts;
 use crate::kafka::format::batch::MARKER_BYTES;
 use crate::kafka::format::index::AbortedTxn;
@@ -32,7 +33,7 @@ use crate::model::result::effects::ReplicationRole;
 use crate::model::result::losses::{Loss, LossEvidence, LossFate, LossKind, Slot};
 use crate::model::{Fact, Finding, Location, Progress, Scope, Severity};
 use crate::store::{ReadError, Store, StorePath};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 /// Passes every lost record to `visit`. `original` is the unmodified store, and `started` is a
@@ -56,7 +57,7 @@ pub fn losses(
 }
 
 /// The lowest and the highest committed offset of all groups, by the partition's folder.
-pub(crate) type CommittedOffsetRanges = BTreeMap<String, RangeInclusive<i64>>;
+pub(crate) type CommittedOffsetRanges = SortedMap<String, RangeInclusive<i64>>;
 
 /// The problems that consumers have after startup apart from lost records: getting stuck, and wrong
 /// transaction outcomes.
@@ -107,7 +108,7 @@ impl ConsumerVisibleProblems {
         index: &[AbortedTxn],
     ) {
         const MAX_FINDINGS: usize = 10;
-        let mut aborted_by_producer: BTreeMap<i64, OffsetSet> = BTreeMap::new();
+        let mut aborted_by_producer: SortedMap<i64, OffsetSet> = SortedMap::new();
         for txn in index {
             let offsets = aborted_by_producer.entry(txn.producer_id).or_default();
             offsets.add(txn.first_offset, txn.last_offset);
@@ -195,7 +196,7 @@ pub(crate) fn scan_losses_as_consumer(
 ) -> Result<ConsumerVisibleProblems, ReadError> {
     let outcome = &recovery.outcome;
     let serves = outcome.end.gets_ready();
-    let truncated: BTreeSet<&str> = outcome
+    let truncated: SortedSet<&str> = outcome
         .partitions
         .iter()
         .filter(|log| log.cut_bytes() > 0)
@@ -289,7 +290,7 @@ impl LossScan<'_> {
             uncounted: &mut self.problems.uncounted,
             unlisted: &mut self.problems.unlisted,
             kept_by_followers: &mut self.problems.kept_by_followers,
-            decoded_bytes: BTreeMap::new(),
+            decoded_bytes: SortedMap::new(),
             visit,
         };
         for range in uncounted {
@@ -387,7 +388,7 @@ pub(crate) fn input_segments(
         segments.retain(|old| !(segment.base..=last_offset).contains(&old.base));
         segments.push(segment);
     }
-    segments.sort_by_key(|segment| segment.base);
+    segments.order_by_key(|segment| segment.base);
     Ok(segments)
 }
 
@@ -412,7 +413,7 @@ struct LossCollector<'a, 's> {
     unlisted: &'a mut Vec<Loss>,
     kept_by_followers: &'a mut Vec<Loss>,
     /// How much of each segment's decompression budget is used.
-    decoded_bytes: BTreeMap<StorePath, u64>,
+    decoded_bytes: SortedMap<StorePath, u64>,
     visit: &'a mut dyn FnMut(Loss),
 }
 

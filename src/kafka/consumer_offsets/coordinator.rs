@@ -12,6 +12,7 @@
 //!
 //! [`super::load`] decides which batches the coordinator receives.
 
+use crate::collections::SortedMap;
 use crate::decode::Cursor;
 use crate::kafka::format::batch::{NO_PRODUCER_ID, NO_TIMESTAMP};
 use crate::kafka::format::group_record::{self, GroupRecord, GroupValue};
@@ -19,7 +20,7 @@ use crate::kafka::format::record::{ABORT_MARKER, COMMIT_MARKER, Record};
 use crate::kafka::format::schema::{self, Members, SchemaValue};
 use crate::kafka::release::GroupCoordinatorBehavior;
 use crate::kafka::startup::batches::LocatedBatchHeader;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 /// The key of a committed offset: a group, a topic and a partition.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -70,10 +71,10 @@ pub(super) struct RejectedRecord(pub &'static str);
 #[derive(Debug)]
 pub(super) struct CoordinatorState {
     pub behavior: GroupCoordinatorBehavior,
-    commits: BTreeMap<CommitKey, OffsetCommit>,
+    commits: SortedMap<CommitKey, OffsetCommit>,
     /// The commits of open transactions, by producer id.
-    pending: BTreeMap<i64, BTreeMap<CommitKey, OffsetCommit>>,
-    groups: BTreeMap<String, GroupState>,
+    pending: SortedMap<i64, SortedMap<CommitKey, OffsetCommit>>,
+    groups: SortedMap<String, GroupState>,
 }
 
 impl CoordinatorState {
@@ -81,14 +82,14 @@ impl CoordinatorState {
     pub fn new(behavior: GroupCoordinatorBehavior) -> Self {
         Self {
             behavior,
-            commits: BTreeMap::new(),
-            pending: BTreeMap::new(),
-            groups: BTreeMap::new(),
+            commits: SortedMap::new(),
+            pending: SortedMap::new(),
+            groups: SortedMap::new(),
         }
     }
 
     /// Returns the current committed offsets.
-    pub fn commits(&self) -> &BTreeMap<CommitKey, OffsetCommit> {
+    pub fn commits(&self) -> &SortedMap<CommitKey, OffsetCommit> {
         &self.commits
     }
 

@@ -6,6 +6,7 @@
 
 use super::cluster::{self, startup_refusal_finding};
 use crate::broker::RecoveryOptions;
+use crate::collections::{Order, SortedSet};
 use crate::decode::java;
 use crate::decode::properties::properties;
 use crate::decode::text::is_utf16;
@@ -15,12 +16,12 @@ use crate::kafka::ids;
 use crate::kafka::options::file::has_process_roles;
 use crate::kafka::startup::batches::read_small_file;
 use crate::model::Finding;
+use std::collections::BTreeSet;
 
 use crate::store::{Store, StorePath};
 use base64::Engine;
 use base64::alphabet::URL_SAFE;
 use base64::engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig};
-use std::collections::BTreeSet;
 
 /// The inputs for validating the `meta.properties` of one log directory.
 #[derive(Clone, Copy)]
@@ -120,7 +121,7 @@ fn find_id_conflict(
 ) -> Option<MetaPropertiesError> {
     let expected_cluster_id = all_ids.iter().find_map(|ids| ids.cluster.as_ref());
     let expected_node_id = configured_node_id.or_else(|| all_ids.iter().find_map(|ids| ids.node));
-    let mut directory_ids = BTreeSet::new();
+    let mut directory_ids = SortedSet::new();
     for ids in all_ids {
         if let Some(stored) = &ids.cluster
             && Some(stored) != expected_cluster_id
@@ -281,7 +282,7 @@ fn find_error_in_directories(input: &Store, folders: &[&StorePath]) -> Option<Me
             has_metadata_log: has_metadata_log(input, folder),
         })
         .collect();
-    dirs.sort_by_key(|dir| !dir.has_metadata_log);
+    dirs.order_by_key(|dir| !dir.has_metadata_log);
     find_meta_properties_error(&dirs, None)
 }
 

@@ -9,6 +9,7 @@
 //! offset went back, while the record that it had consumed last is newer than that commit.
 
 use crate::broker::RecoveryOptions;
+use crate::collections::{Order, SortedMap};
 use crate::contents::rows::RecoveredLogState;
 use crate::decode::num::pos_of;
 use crate::facts;
@@ -29,7 +30,7 @@ use crate::model::history::MAX_LISTED;
 use crate::model::replay::trace::StoreSnapshotPoint;
 use crate::model::{Fact, Finding, Location, Scope, Severity};
 use crate::store::{ReadError, Store, StorePath};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 /// Record timestamps come from the producer's clock, which may be ahead of the broker's by this
 /// much.
@@ -61,7 +62,7 @@ impl LeaderEpochs {
 }
 
 /// Maps a truncation offset and a group to that group's highest commit past the truncation.
-type CommitsPastTruncation = BTreeMap<(i64, String), CommittedOffset>;
+type CommitsPastTruncation = SortedMap<(i64, String), CommittedOffset>;
 
 /// A committed offset, with the time of its commit.
 #[derive(Clone, Copy, Default)]
@@ -93,7 +94,7 @@ pub(super) fn earlier_truncation_findings(
     let is_of_users = |dir: &&StorePath| {
         layout::parse_dir_name(dir.as_str(), &[]).is_some_and(|name| !name.topic.starts_with("__"))
     };
-    let mut epochs: BTreeMap<&str, LeaderEpochs> = BTreeMap::new();
+    let mut epochs: SortedMap<&str, LeaderEpochs> = SortedMap::new();
     let mut findings = Vec::new();
     for dir in store.dirs().filter(is_of_users) {
         findings.extend(deleted_segments_finding(store, dir, read_mode)?);
@@ -111,15 +112,15 @@ pub(super) fn earlier_truncation_findings(
 fn reused_offset_findings(
     store: &Store,
     options: &RecoveryOptions,
-    epochs: &BTreeMap<&str, LeaderEpochs>,
+    epochs: &SortedMap<&str, LeaderEpochs>,
 ) -> Result<Vec<Finding>, ReadError> {
     let recovered = RecoveredLogState::default();
     let mut search = TruncationSearch {
         store,
         logs: SegmentLookup::new(store, &recovered, options, StoreSnapshotPoint::Before),
-        epoch_start_times: BTreeMap::new(),
-        previous_commits: BTreeMap::new(),
-        evidence: BTreeMap::new(),
+        epoch_start_times: SortedMap::new(),
+        previous_commits: SortedMap::new(),
+        evidence: SortedMap::new(),
     };
     for_each_offset_commit(store, options, &mut |commit| {
         // A group also commits offsets for partitions that are not on this node.
@@ -140,10 +141,10 @@ struct TruncationSearch<'s> {
     store: &'s Store,
     logs: SegmentLookup<'s>,
     /// The result of [`recent_epoch_start_times`], by partition.
-    epoch_start_times: BTreeMap<String, Vec<(i64, i64)>>,
+    epoch_start_times: SortedMap<String, Vec<(i64, i64)>>,
     /// The latest commit so far, by partition and group.
-    previous_commits: BTreeMap<(String, String), CommittedOffset>,
-    evidence: BTreeMap<String, CommitsPastTruncation>,
+    previous_commits: SortedMap<(String, String), CommittedOffset>,
+    evidence: SortedMap<String, CommitsPastTruncation>,
 }
 
 impl TruncationSearch<'_> {
@@ -417,7 +418,7 @@ pub(super) fn truncated_segments(
             truncated.push(segment);
         }
     }
-    truncated.sort_by_key(|segment| segment.base);
+    truncated.order_by_key(|segment| segment.base);
     Ok(truncated)
 }
 

@@ -13,6 +13,7 @@ use super::{
     BrokerException, ExceptionDetails, StartupContext, StartupResult, bad_file_name_exception,
     fatal_exception_at,
 };
+use crate::collections::{SortedMap, SortedSet};
 use crate::facts;
 use crate::kafka::format::batch::{BatchHeader, HEADER_TO_MAGIC};
 use crate::kafka::format::layout::{
@@ -25,7 +26,6 @@ use crate::kafka::release::SupportedRelease;
 use crate::kafka::rules;
 use crate::model::{Facts, Location, Rule};
 use crate::store::{ReadAt, StorePath};
-use std::collections::{BTreeMap, BTreeSet};
 
 /// The topic id of the metadata log (`Uuid.METADATA_TOPIC_ID`).
 const TOPIC_ID: &str = "AAAAAAAAAAAAAAAAAAAAAQ";
@@ -41,7 +41,7 @@ const ALL_UNFLUSHED: CheckpointedState = CheckpointedState {
 };
 
 /// The metadata snapshots, oldest first.
-type RaftSnapshots = BTreeMap<RaftSnapshotName, StorePath>;
+type RaftSnapshots = SortedMap<RaftSnapshotName, StorePath>;
 
 impl StartupContext<'_> {
     /// Recovers the metadata log and initialises the Raft state.
@@ -226,7 +226,7 @@ impl StartupContext<'_> {
     /// Reproduces `maybeLoadLog`: the node reads from the snapshot to the log end offset. If an
     /// empty last segment follows a gap, no batch reaches that offset and the node loops forever.
     fn read_metadata_to_end(&mut self, log: &mut PartitionLog, mut next: i64) -> StartupResult {
-        let mut visited = BTreeSet::new();
+        let mut visited = SortedSet::new();
         while self.rule_applies(&rules::RAFT_READ_STUCK, next < log.log_end) {
             if !visited.insert(next) {
                 let facts = facts! { next = next, end = log.log_end };

@@ -4,6 +4,7 @@
 
 use super::effects::ReplicationRole;
 use super::losses::{Loss, LossFate, LossKind};
+use crate::collections::SortedMap;
 use crate::decode::hex;
 use crate::model::Finding;
 use crate::store::StorePath;
@@ -91,7 +92,7 @@ fn add_to(count: &mut u64, amount: u64) {
 #[doc(hidden)]
 pub struct DestructionRules {
     /// This node's role for each log. The commit log has an empty name.
-    pub(crate) roles: BTreeMap<StorePath, ReplicationRole>,
+    pub(crate) roles: SortedMap<StorePath, ReplicationRole>,
     /// The logs that the broker deletes entirely.
     pub(crate) deleted_logs: BTreeSet<StorePath>,
     /// True if the broker only renames the `deleted_logs`.

@@ -44,6 +44,7 @@ use super::release::Release;
 use super::startup::MAX_PHY_OFFSET_OF_CONSUME_QUEUE;
 use super::startup::metadata::config::{self, LoadedConfig};
 use crate::broker::{RecoveryOptions, RecoveryResult};
+use crate::collections::{Order, SortedSet};
 use crate::contents::consumer_offsets::{
     ConsumerOffsetFile, ConsumerOffsets, DispatchLag, GroupProgress, LogEnds, QueueEnds,
 };
@@ -58,7 +59,6 @@ pub(crate) use duplicates::count_redelivered;
 pub use duplicates::delivered_twice;
 use retention::UnreadMessageRetention;
 pub(crate) use routes::may_lack_routes;
-use std::collections::BTreeSet;
 use tables::ConfigTables;
 
 /// The maximum number of queues that a table takes from the topic configuration, which can claim
@@ -135,7 +135,7 @@ pub(crate) fn analyse_offsets_with_items(
     let queues = &offsets.topics;
     controller::report_unconfirmed_messages(original, &running, queues, release, &mut collector)?;
     offsets.findings.extend(collector.finish());
-    offsets.findings.sort_by_cached_key(finding_rank);
+    offsets.findings.order_by_cached_key(finding_rank);
     Ok((offsets, items))
 }
 
@@ -362,8 +362,8 @@ fn topic_status_rows(
     running: &RunningBroker<'_>,
     tables: &ConfigTables,
 ) -> Result<Vec<QueueEnds>, ReadError> {
-    let mut queues: BTreeSet<(&str, i32)> = BTreeSet::new();
-    let mut seen_topics: BTreeSet<&str> = BTreeSet::new();
+    let mut queues: SortedSet<(&str, i32)> = SortedSet::new();
+    let mut seen_topics: SortedSet<&str> = SortedSet::new();
     let mut queue_budget = MAX_CONFIGURED_QUEUES;
     for key in running.queues() {
         queues.insert((&key.topic, key.id));
@@ -416,7 +416,7 @@ fn consumer_progress_rows(
         let read_queue_count = tables.topics.get(topic).map_or(0, |counts| counts.read);
         let configured_ids = (0..read_queue_count).take(queue_budget);
         queue_budget = queue_budget.saturating_sub(configured_ids.len());
-        let queue_ids: BTreeSet<i32> = configured_ids
+        let queue_ids: SortedSet<i32> = configured_ids
             .chain(committed_offsets.keys().copied())
             .collect();
         for queue_id in queue_ids {

@@ -6,6 +6,7 @@
 //! `ConsumeQueue#getIndexBuffer`, `CommitLog#getMessage`.
 
 use crate::broker::RecoveryResult;
+use crate::collections::SortedMap;
 use crate::contents::consumer_offsets::LogEnds;
 use crate::decode::num::{java_rem, pos_of, usize_of};
 use crate::decode::{Cursor, num};
@@ -19,7 +20,7 @@ use crate::rocketmq::startup::common::mapped_file_queue::{MappedFile, MappedFile
 use crate::rocketmq::startup::queues::consume_queues::{ConsumeQueue, ConsumeQueues};
 use crate::store::overlay::Overlay;
 use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::ops::Range;
 use std::rc::Rc;
 
@@ -49,7 +50,7 @@ pub(crate) struct BrokerStateAfterStartup {
     /// The pointers that the timer will follow.
     pub timer_deliveries: Vec<TimerRead>,
     /// The keys of the destroyed messages that the timer had delivered, by their log offsets.
-    pub destroyed_deliveries: BTreeMap<i64, MessageKeys>,
+    pub destroyed_deliveries: SortedMap<i64, MessageKeys>,
     /// In controller mode, the log range that was not dispatched until the broker became master.
     pub waited_from: Option<(i64, i64)>,
 }

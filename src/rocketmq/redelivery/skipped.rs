@@ -8,6 +8,7 @@ use super::{
     read_transaction_check_offsets,
 };
 use crate::broker::RecoveryResult;
+use crate::collections::{SortedMap, SortedSet};
 use crate::facts;
 use crate::model::result::losses::{Loss, LossFate, LossKind};
 use crate::model::{Fact, Finding, Scope, Severity};
@@ -22,7 +23,7 @@ use crate::rocketmq::release::Release;
 use crate::rocketmq::startup::last_store_time;
 use crate::rocketmq::startup::metadata::{config, config_in_rocksdb};
 use crate::store::{ReadError, Store};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// The check gives up a half message after `fileReservedTime`, which is at least an hour. It stores
 /// a younger one again in each round.
@@ -37,8 +38,8 @@ const MAX_LOST_KEYS: usize = 100_000;
 #[derive(Default)]
 pub(crate) struct LostRecords {
     /// Each queue that loses messages, and the number of its recent ones without a known key.
-    unidentified: BTreeMap<String, BTreeMap<i32, usize>>,
-    recent_keys: BTreeSet<Vec<u8>>,
+    unidentified: SortedMap<String, SortedMap<i32, usize>>,
+    recent_keys: SortedSet<Vec<u8>>,
 }
 
 impl LostRecords {
@@ -149,7 +150,7 @@ impl SkippedMessages {
             let topic = message.queue.0.as_str();
             let facts = facts! { messages = losses.len(), topic = Fact::topic(topic) };
             let finding = Finding::new(id, Severity::Warning, loss.place.clone(), facts);
-            let queues: BTreeSet<_> = losses.iter().map(Loss::queue_name).collect();
+            let queues: SortedSet<_> = losses.iter().map(Loss::queue_name).collect();
             let scopes = queues.into_iter().map(Scope::queue);
             (self.findings).push(scopes.fold(finding.about(Scope::topic(topic)), Finding::about));
         }
@@ -193,7 +194,7 @@ impl QueueReader<'_> {
             let first = running.first_recent_offset(topic, TRANSACTION_QUEUE)?;
             Ok(first..running.offset_range(topic, TRANSACTION_QUEUE).max_offset)
         };
-        let mut decided = BTreeSet::new();
+        let mut decided = SortedSet::new();
         for offset in recent(topics::OP)? {
             if let Some(record) = self.read(topics::OP, TRANSACTION_QUEUE, offset)? {
                 decided.extend(topics::parse_resolved_half_offsets(record.body()));
@@ -203,8 +204,8 @@ impl QueueReader<'_> {
         if !recent(topics::HALF)?.any(|offset| is_passed(&offset)) {
             return Ok(Vec::new());
         }
-        let mut passed: BTreeMap<Vec<u8>, (i64, DelayedOrHalfMessage)> = BTreeMap::new();
-        let mut settled = BTreeSet::new();
+        let mut passed: SortedMap<Vec<u8>, (i64, DelayedOrHalfMessage)> = SortedMap::new();
+        let mut settled = SortedSet::new();
         for offset in recent(topics::HALF)? {
             let Some(record) = self.read(topics::HALF, TRANSACTION_QUEUE, offset)? else {
                 continue;
@@ -244,7 +245,7 @@ impl QueueReader<'_> {
         lost: &LostRecords,
     ) -> Result<Vec<DelayedOrHalfMessage>, ReadError> {
         let running = self.running;
-        let mut by_queue: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        let mut by_queue: SortedMap<_, Vec<_>> = SortedMap::new();
         let messages = messages.into_iter();
         for message in messages.filter(|message| !lost.recent_keys.contains(&message.key)) {
             let queue = by_queue.entry(message.queue.clone());
@@ -262,7 +263,7 @@ impl QueueReader<'_> {
             let Some(since) = messages.iter().map(|message| message.not_before).min() else {
                 continue;
             };
-            let keys: BTreeSet<&[u8]> = messages.iter().map(|it| &*it.key).collect();
+            let keys: SortedSet<&[u8]> = messages.iter().map(|it| &*it.key).collect();
             let delivered = self.find_keys_stored_since(&topic, id, since, &keys)?;
             messages.retain(|message| !delivered.contains(&message.key));
             // A torn record has lost its topic too, which is stored after the body.

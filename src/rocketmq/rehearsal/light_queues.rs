@@ -4,6 +4,7 @@
 //! again is compared. Source: `ConsumeQueue#multiDispatchLmqQueue` (4.9.3 to 5.5).
 
 use super::Rehearsal;
+use crate::collections::SortedMap;
 use crate::facts;
 use crate::model::{Fact, Finding, Scope, Severity};
 use crate::rocketmq::format::message::{decode_text, property_value};
@@ -12,7 +13,6 @@ use crate::rocketmq::ids;
 use crate::rocketmq::open::multi_dispatch;
 use crate::rocketmq::records::{self, Record, RecordDetail, ScanItem};
 use crate::store::ReadError;
-use std::collections::BTreeMap;
 
 /// A light message queue is the only queue of its name.
 const QUEUE_ID: i32 = 0;
@@ -39,7 +39,7 @@ impl Rehearsal<'_> {
             Some(_) => memory.scan_start,
             None => memory.log.max_offset(),
         };
-        let mut gaps: BTreeMap<String, Gap> = BTreeMap::new();
+        let mut gaps: SortedMap<String, Gap> = SortedMap::new();
         records::scan_log(self.store, RecordDetail::Fields, &mut |item| match item {
             ScanItem::Record(record) if record.offset < end && record.is_intact() => {
                 self.add_gaps(&record, &mut gaps)
@@ -64,7 +64,7 @@ impl Rehearsal<'_> {
     fn add_gaps(
         &self,
         record: &Record<'_>,
-        gaps: &mut BTreeMap<String, Gap>,
+        gaps: &mut SortedMap<String, Gap>,
     ) -> Result<(), ReadError> {
         let list = |name| property_value(record.properties, name).map(decode_text);
         let lists = list("INNER_MULTI_DISPATCH").zip(list("INNER_MULTI_QUEUE_OFFSET"));

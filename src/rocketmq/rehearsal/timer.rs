@@ -4,6 +4,7 @@
 use super::rules::Reader;
 use super::target::Target;
 use super::{Rehearsal, Stops};
+use crate::collections::{SortedMap, SortedSet};
 use crate::decode::calendar::DAY_MS;
 use crate::decode::java;
 use crate::facts;
@@ -17,7 +18,7 @@ use crate::rocketmq::options::{DEFAULT_MAX_MESSAGE_SIZE, TIMER_SKIPS_ERRORS};
 use crate::rocketmq::startup::last_store_time;
 use crate::rocketmq::timer::{self, TIMER_QUEUE};
 use crate::store::ReadError;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 /// The timer reads each message into a buffer that is this much larger than `maxMessageSize`
 /// (`TimerMessageStore#getMessageByCommitOffset`).
@@ -39,7 +40,7 @@ impl Rehearsal<'_> {
         }
         stops.findings.extend(self.oversized_message(reads));
         // The timer is safe once it has passed the last such message.
-        let torn = BTreeSet::from_iter(torn);
+        let torn = SortedSet::from_iter(torn);
         let failing = reads
             .iter()
             .filter(|read| read.delivers && torn.contains(&read.pointer.offset));
@@ -102,7 +103,7 @@ impl Rehearsal<'_> {
         };
         let mut next = queue.min_offset;
         let mut absent = Vec::new();
-        for (offset, pointer) in pointers.collect::<BTreeMap<_, _>>() {
+        for (offset, pointer) in pointers.collect::<SortedMap<_, _>>() {
             if offset_at(next)? != Some(offset) {
                 let is_reached = |number| Ok(offset_at(number)? >= Some(offset));
                 next = running.first_offset_where((next, queue.max_offset), is_reached)?;

@@ -2,6 +2,8 @@
 //! that ended its startup.
 
 use super::{bridge, dledger, record, setting_edit};
+use crate::collections::SortedMap;
+use std::collections::BTreeMap;
 
 use crate::decode::java;
 use crate::decode::num::pos_of;
@@ -21,7 +23,6 @@ use crate::rocketmq::rules;
 use crate::rocketmq::startup::FILES_IGNORED;
 use crate::rocketmq::startup::metadata::config;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
-use std::collections::BTreeMap;
 use std::iter::once;
 use std::mem::discriminant;
 use std::rc::Rc;
@@ -382,7 +383,7 @@ fn correct_negative_queue_offsets(
     store: &Store,
     with_property_crc: bool,
 ) -> Result<Vec<Edit>, ReadError> {
-    let mut next_offsets = BTreeMap::new();
+    let mut next_offsets = SortedMap::new();
     let mut edits = Vec::new();
     records::scan_log(store, RecordDetail::Bytes, &mut |item| {
         if let ScanItem::Record(record) = item

@@ -7,6 +7,7 @@ use super::staged::{StagedMessageStatus, StagedMessages};
 use super::truncation::EarlierLogTruncation;
 use crate::broker::salvage::{ExportSelection, ExportSummary};
 use crate::broker::{RecoveryOptions, RecoveryResult};
+use crate::collections::SortedMap;
 use crate::contents::filter::Filter;
 use crate::contents::rows::{Message, MessageRow, RecoveredLogState, RowContent};
 use crate::decode::Cursor;
@@ -85,7 +86,7 @@ impl ExportedMessage<'_> {
 #[derive(Default)]
 struct LostRanges {
     /// The ranges by their start offset.
-    ranges: BTreeMap<i64, LostRange>,
+    ranges: SortedMap<i64, LostRange>,
     destroyed: u64,
 }
 

@@ -12,6 +12,7 @@ use super::log_location;
 use super::record::check_message::SCHEDULE_TOPIC;
 use super::record::dispatch_request::DispatchRequest;
 use super::{StartupContext, StartupResult};
+use crate::collections::Order;
 use crate::decode::num::{java_div, pos_of};
 use crate::facts;
 use crate::model::replay::trace::{Change, LaneEnd, LaneMove, RuleId};
@@ -153,7 +154,7 @@ impl StartupContext<'_> {
             .iter()
             .map(|(rule, count)| (RuleId::Borrowed(rule.id), *count))
             .collect();
-        counts.sort_by(|(left, _), (right, _)| left.cmp(right));
+        counts.order_by(|(left, _), (right, _)| left.cmp(right));
         let queue_rule = match self.rocksdb {
             Some(_) => &rules::ROCKSDB_PUT,
             None => &rules::DISPATCH_QUEUED,

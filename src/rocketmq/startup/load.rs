@@ -15,6 +15,7 @@ use super::{
     CONFIRM_OFFSET, INDEX_MSG_TIMESTAMP, LOGICS_MSG_TIMESTAMP, PHYSIC_MSG_TIMESTAMP,
     StartupContext, StartupError, StartupResult,
 };
+use crate::collections::SortedMap;
 use crate::decode::{Cursor, java, num};
 use crate::facts;
 use crate::model::replay::map::LaneKind;
@@ -27,7 +28,6 @@ use crate::rocketmq::release::{CleanShutdownScanStart, DelayLevelsLoadPhase};
 use crate::rocketmq::rules;
 use crate::store::StorePath;
 use crate::store::overlay::FileNo;
-use std::collections::BTreeMap;
 
 /// The two kinds of files that a consume queue can have.
 #[derive(Clone, Copy)]
@@ -56,9 +56,9 @@ enum LoadAction {
 struct FileLoader<'b, 's> {
     broker: &'b mut StartupContext<'s>,
     /// The lane of each queue in the diagram of the store.
-    queue_lanes: BTreeMap<String, usize>,
+    queue_lanes: SortedMap<String, usize>,
     /// The index of each file in that diagram.
-    files: BTreeMap<StorePath, usize>,
+    files: SortedMap<StorePath, usize>,
 }
 
 impl<'b, 's> FileLoader<'b, 's> {

@@ -1,6 +1,6 @@
 //! Tracks where the startups of one node begin, and how they end.
 
-use std::collections::{BTreeMap, BTreeSet};
+use crate::collections::{SortedMap, SortedSet};
 
 /// The number of partitions whose previous line is remembered. Few are recovered at the same time.
 const MAX_SUBJECTS: usize = 1000;
@@ -41,8 +41,8 @@ pub(super) struct Startup {
     pub has_exited: bool,
     pub has_host_error: bool,
     /// The ids of the known lines.
-    pub seen_ids: BTreeSet<&'static str>,
-    pub last_id_by_subject: BTreeMap<String, &'static str>,
+    pub seen_ids: SortedSet<&'static str>,
+    pub last_id_by_subject: SortedMap<String, &'static str>,
 }
 
 impl Startup {

@@ -5,6 +5,7 @@
 //! what is recorded there, and reads only the ranges that no earlier scan has reached.
 
 use super::scan_memory::{RecordedNotes, ScanMemory};
+use crate::collections::SortedMap;
 use crate::decode::num::usize_of;
 use crate::store::ReadAt;
 use crate::store::stripes::{
@@ -12,7 +13,7 @@ use crate::store::stripes::{
     StripeScanState, TotalsKind, VerifiedRecordRange,
 };
 use std::cell::{OnceCell, RefCell};
-use std::collections::{BTreeMap, HashMap};
+use std::collections::HashMap;
 use std::ops::{Bound, Range};
 use std::rc::Rc;
 
@@ -31,7 +32,7 @@ struct RecordedResult {
 /// The recorded results of one scanner.
 #[derive(Default)]
 struct ScanRecording {
-    by_end: BTreeMap<u64, RecordedResult>,
+    by_end: SortedMap<u64, RecordedResult>,
     /// The end of the furthest result, whether it was kept or not.
     scanned_to: u64,
     /// Set once a caller has asked for totals.

@@ -2,6 +2,7 @@
 //! that affect it, and the cost of deleting it. The broker names the roles, and the texts
 //! `file.<role>` in [`crate::language`] explain them.
 
+use crate::collections::Order;
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Language, keys};
@@ -84,7 +85,7 @@ pub fn steps_affecting(outcome: &Outcome, path: &StorePath) -> Vec<Step> {
         .iter()
         .filter(|step| involves_file(step, path, file_index))
         .collect();
-    steps.sort_by_cached_key(|step| severity_rank(step.kind));
+    steps.order_by_cached_key(|step| severity_rank(step.kind));
     steps.into_iter().take(MAX_ITEMS).cloned().collect()
 }
 

@@ -2,6 +2,7 @@
 
 use super::words::{ClusterWords, texts_of};
 use crate::advice::replicas::{ClusterCause, ClusterProblem};
+use crate::collections::SortedMap;
 use crate::contents::replicas::{
     ComparedLog, IdentityKind, QuorumObstacle, Refusal, ReplicaLogStatus,
 };
@@ -10,7 +11,6 @@ use crate::language::escape::shell_word;
 use crate::language::{Sentence, keys};
 use crate::model::{Fact, Facts};
 use crate::view_model::summary::{DescribedStep, ShellCommand, step};
-use std::collections::BTreeMap;
 
 impl ClusterWords<'_> {
     /// Returns the step with the text `key`, and with its exception if it has one.
@@ -67,10 +67,10 @@ impl ClusterWords<'_> {
 
     /// Returns the commands for each node that together export every record once. A partition comes
     /// from its best copy, and what that lacks from the others.
-    fn exports_of_all_records(&self) -> BTreeMap<usize, Vec<ShellCommand>> {
+    fn exports_of_all_records(&self) -> SortedMap<usize, Vec<ShellCommand>> {
         let logs = self.diagnosis.comparison.logs.iter();
         let logs = logs.filter(|log| !log.metadata && !log.repair.is_internal);
-        let mut filters: BTreeMap<usize, Vec<String>> = BTreeMap::new();
+        let mut filters: SortedMap<usize, Vec<String>> = SortedMap::new();
         for log in logs {
             let Some((topic, partition)) = log.name.rsplit_once('-') else {
                 continue;

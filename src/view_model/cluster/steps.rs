@@ -3,6 +3,7 @@
 use super::commands::unclean_election;
 use super::words::{ClusterWords, repair_command};
 use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
+use crate::collections::SortedMap;
 use crate::contents::replicas::{IdentityKind, Refusal};
 use crate::facts;
 use crate::language::{Sentence, keys};
@@ -12,7 +13,7 @@ use crate::model::finding::FindingRole;
 use crate::view_model::summary::{
     DescribedStep, OpenQuestion, OtherAnswer, ShellCommand, step, steps_for_findings,
 };
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 impl ClusterWords<'_> {
     /// Returns what to do. Each step assumes that those before it were done.
@@ -136,7 +137,7 @@ impl ClusterWords<'_> {
 
     /// Returns one step for each precaution, with all nodes that need it.
     fn precautions(&self) -> Vec<DescribedStep> {
-        let mut by_text: BTreeMap<&str, (Vec<usize>, BTreeSet<usize>)> = BTreeMap::new();
+        let mut by_text: SortedMap<&str, (Vec<usize>, BTreeSet<usize>)> = SortedMap::new();
         for (index, problem) in self.diagnosis.problems.iter().enumerate() {
             if let Some(text) = self.precaution_for(problem) {
                 let (problems, nodes) = by_text.entry(text).or_default();
@@ -154,7 +155,7 @@ impl ClusterWords<'_> {
 
     fn steps_on_single_nodes(&self) -> Vec<DescribedStep> {
         let mut steps = Vec::new();
-        let mut by_node: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
+        let mut by_node: SortedMap<usize, Vec<usize>> = SortedMap::new();
         for (index, problem) in self.with_need(Need::OwnSteps) {
             if matches!(
                 problem.cause,

@@ -2,6 +2,7 @@
 
 use crate::advice::ClusterDiagnosis;
 use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
+use crate::collections::SortedSet;
 use crate::contents::node_report::{ProblemLabels, Translations};
 use crate::contents::replicas::{
     ComparedLog, ComparedNode, IdentityKind, QuorumObstacle, Refusal, ReplicaComparison,
@@ -13,7 +14,6 @@ use crate::model::result::advice::{AdvisedAction, StatedProblem};
 use crate::model::{Fact, Facts, Location};
 use crate::store::StorePath;
 use crate::view_model::summary::{Invocation, ShellCommand};
-use std::collections::BTreeSet;
 
 /// Stands for a node in a command, where only a copy or a summary of that node was given.
 pub const NODE_PLACEHOLDER: &str = "HOST:PATH";
@@ -163,7 +163,7 @@ impl ClusterWords<'_> {
         let comparison = self.diagnosis.comparison;
         let logs = comparison.logs.iter().filter(|log| !log.metadata);
         let copies = logs.flat_map(|log| log.nodes.iter().enumerate());
-        let brokers: BTreeSet<_> = copies
+        let brokers: SortedSet<_> = copies
             .filter_map(|(node, copy)| copy.start.and(Some(node)))
             .collect();
         match brokers.len() {

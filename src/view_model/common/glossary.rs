@@ -2,6 +2,7 @@
 //! defined by a localized text with the key `term.<broker>.<id>`. The text
 //! `spellings.<broker>.<id>` lists its spellings, separated by `|`.
 
+use crate::collections::Order;
 use crate::language::{Language, Sentence, TextStyle};
 use crate::model::Facts;
 use crate::model::result::outcome::BrokerUsed;
@@ -33,7 +34,7 @@ impl Glossary {
                 small.map(move |one| (one, key))
             })
             .collect();
-        spellings.sort_by_key(|(spelling, _)| std::cmp::Reverse(spelling.len()));
+        spellings.order_by_key(|(spelling, _)| std::cmp::Reverse(spelling.len()));
         Self(spellings)
     }
 

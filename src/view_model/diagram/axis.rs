@@ -1,6 +1,7 @@
 //! Chooses the ranges of the commit log that the diagram compresses into axis breaks, so that the
 //! part that recovery works on fills the width.
 
+use crate::collections::Order;
 use crate::contents::loss_map::LossMap;
 use crate::model::Outcome;
 use crate::model::replay::map::StoreStateAtStep;
@@ -51,7 +52,7 @@ impl CollapsedAxis {
     /// longest gaps qualify, and only if they would crowd out the data.
     fn from_active_ranges((start, end): (i64, i64), mut ranges: Vec<(i64, i64)>) -> Self {
         ranges.retain(|(from, to)| from <= to && *to >= start && *from <= end);
-        ranges.sort();
+        ranges.order();
         let active = ranges
             .iter()
             .copied()
@@ -65,9 +66,9 @@ impl CollapsedAxis {
             return Self::default();
         }
         gaps.retain(|gap| crowds_out_data(length(gap), active_bytes));
-        gaps.sort_by_cached_key(|gap| Reverse(length(gap)));
+        gaps.order_by_cached_key(|gap| Reverse(length(gap)));
         gaps.truncate(MAX_BREAKS);
-        gaps.sort();
+        gaps.order();
         Self {
             active: active.map(|(from, to)| (from.max(start), to.min(end))),
             breaks: gaps,

@@ -3,6 +3,7 @@
 
 use super::DiagramInput;
 use super::axis::CollapsedAxis;
+use crate::collections::{Order, SortedMap};
 use crate::contents::loss_map::LossMap;
 use crate::model::Outcome;
 use crate::model::replay::lane::is_internal_topic;
@@ -14,7 +15,7 @@ use crate::view_model::common::scale::Scale;
 use crate::view_model::layout::lane_filter::QueueRowFilter;
 use crate::view_model::layout::timeline::TimelineLayout;
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 /// The losses, axis breaks and row order that all diagrams of one recovery share.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -102,7 +103,7 @@ fn topics_or_partitions(
     layout: &TimelineLayout,
     losses: &LossMap,
 ) -> Vec<TopicOrPartition> {
-    let mut members: BTreeMap<&str, TopicOrPartition> = BTreeMap::new();
+    let mut members: SortedMap<&str, TopicOrPartition> = SortedMap::new();
     if outcome.broker.has_partitions() {
         for (index, partition) in outcome.partitions.iter().enumerate() {
             members.entry(&partition.name).or_default().partition = Some(index);
@@ -143,8 +144,9 @@ impl DiagramData {
     ) -> Self {
         let has_partitions = outcome.broker.has_partitions();
         let mut members = topics_or_partitions(outcome, layout, &losses);
-        members
-            .sort_by_cached_key(|member| Reverse(member.importance(outcome, final_state, &losses)));
+        members.order_by_cached_key(|member| {
+            Reverse(member.importance(outcome, final_state, &losses))
+        });
         // Damage in one of Kafka's internal partitions is as serious as any other, so a damaged one
         // is listed with the user partitions.
         let (internal, user) = members.into_iter().partition(|member| {
@@ -189,11 +191,11 @@ impl DiagramData {
     /// Puts the rows into the order of `other`, so that two pictures can be compared row by row.
     pub fn ordered_like(mut self, other: &Self) -> Self {
         let names = other.members().map(|member| member.name.as_str());
-        let ranks: BTreeMap<&str, usize> = names.zip(0..).collect();
+        let ranks: SortedMap<&str, usize> = names.zip(0..).collect();
         let rank = |member: &TopicOrPartition| ranks.get(member.name.as_str()).copied();
         let mut members = std::mem::take(&mut self.user);
         members.append(&mut self.internal);
-        members.sort_by_cached_key(|member| rank(member).unwrap_or(usize::MAX));
+        members.order_by_cached_key(|member| rank(member).unwrap_or(usize::MAX));
         (self.user, self.internal) = members.into_iter().partition(|member| match rank(member) {
             Some(rank) => rank < other.user.len(),
             None => !is_internal_topic(&member.name),
@@ -228,7 +230,7 @@ impl DiagramData {
             return None;
         }
         if input.outcome.broker.has_partitions() {
-            let by_name: BTreeMap<&str, _> = self
+            let by_name: SortedMap<&str, _> = self
                 .members()
                 .map(|member| (member.name.as_str(), member))
                 .collect();
@@ -270,7 +272,7 @@ impl DiagramData {
     /// Returns the number of user messages that each topic loses, as the diagram shows it. The
     /// user's own topics come first, and those that lose nothing are left out.
     pub fn user_losses_by_topic(&self, outcome: &Outcome) -> Vec<(&str, u64)> {
-        let mut topics: BTreeMap<&str, u64> = BTreeMap::new();
+        let mut topics: SortedMap<&str, u64> = SortedMap::new();
         for (name, row) in self.losses.rows.iter().filter(|(_, row)| row.user > 0) {
             let partition = name
                 .rsplit_once('-')
@@ -281,7 +283,7 @@ impl DiagramData {
             *lost = lost.saturating_add(row.user);
         }
         let mut topics: Vec<_> = topics.into_iter().collect();
-        topics.sort_by_cached_key(|(topic, lost)| (is_internal_topic(topic), Reverse(*lost)));
+        topics.order_by_cached_key(|(topic, lost)| (is_internal_topic(topic), Reverse(*lost)));
         topics
     }
 

@@ -1,6 +1,7 @@
 //! Describes consumer offsets after recovery: where each group resumes, what it receives again or
 //! misses, and where each queue ends.
 
+use crate::collections::{Order, SortedMap};
 use crate::contents::consumer_offsets::{
     ConsumerOffsets, GroupProgress, MOVED_TO_QUEUE_END, MessageSpan, QueueEnds,
 };
@@ -148,7 +149,7 @@ pub struct GroupTotals<'p> {
 
 /// Returns the totals of each group. The group that skips the most messages comes first.
 pub fn totals_by_group(consumer_offsets: &ConsumerOffsets) -> Vec<GroupTotals<'_>> {
-    let mut groups: BTreeMap<&str, GroupTotals<'_>> = BTreeMap::new();
+    let mut groups: SortedMap<&str, GroupTotals<'_>> = SortedMap::new();
     for row in &consumer_offsets.groups {
         let totals = groups.entry(&row.group).or_default();
         let messages = |span: &Option<MessageSpan>| span.as_ref().map_or(0, |span| span.messages);
@@ -158,7 +159,7 @@ pub fn totals_by_group(consumer_offsets: &ConsumerOffsets) -> Vec<GroupTotals<'_
         totals.waiting = totals.waiting.saturating_add(row.diff.unwrap_or(0).max(0));
     }
     let mut groups: Vec<GroupTotals<'_>> = groups.into_values().collect();
-    groups.sort_by_key(|totals| std::cmp::Reverse((totals.never, totals.again, totals.waiting)));
+    groups.order_by_key(|totals| std::cmp::Reverse((totals.never, totals.again, totals.waiting)));
     groups
 }
 

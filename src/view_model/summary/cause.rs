@@ -2,6 +2,7 @@
 
 use super::names::{list_names, mentions, same_applies_to, subject_of};
 use super::{SummaryContext, join_sentences};
+use crate::collections::SortedSet;
 use crate::facts;
 use crate::language::{FindingText, Sentence, TextStyle, keys};
 use crate::model::Finding;
@@ -11,7 +12,6 @@ use crate::model::replay::reserved_names::is_built_in_group;
 use crate::model::result::damage::DamageKind;
 use crate::model::result::problem::{Cause, CauseKind, Problem, Remedy};
 use crate::store::StorePath;
-use std::collections::BTreeSet;
 
 /// Says what is wrong, in which file and at which offset.
 pub(super) fn describe_cause(context: &SummaryContext<'_>, problem: &Problem) -> Sentence {
@@ -94,7 +94,7 @@ pub(super) fn describe_consequences(context: &SummaryContext<'_>, problem: &Prob
             && !problem.is_counted_by_fault(finding)
             && !is_of_brokers_own_group(finding)
     });
-    let mut seen = BTreeSet::new();
+    let mut seen = SortedSet::new();
     let describe = |first: &Finding| {
         let kinds = [
             FindingText::Statement,

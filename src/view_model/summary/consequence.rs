@@ -2,6 +2,7 @@
 //! another version in a comparison.
 
 use super::{Invocation, SummaryContext, cause, warnings, with_diagnosis};
+use crate::collections::Order;
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
 use crate::model::Outcome;
@@ -73,7 +74,7 @@ fn describe_first_cause(context: &SummaryContext<'_>) -> Sentence {
 
 fn describe_costs(context: &SummaryContext<'_>) -> Sentence {
     let mut hazards = Vec::from_iter(context.outcome.hazards().filter(|it| it.is_serious()));
-    hazards.sort_by_key(|hazard| hazard.severity);
+    hazards.order_by_key(|hazard| hazard.severity);
     let mut side_effects = Vec::from_iter(
         hazards
             .iter()

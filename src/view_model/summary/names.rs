@@ -1,9 +1,9 @@
 //! Lists the names of groups, queues and files in a sentence.
 
+use crate::collections::SortedSet;
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
 use crate::model::{Fact, Finding};
-use std::collections::BTreeSet;
 
 /// A list has this many names, and counts the others.
 const MAX_NAMES: usize = 8;
@@ -19,7 +19,7 @@ pub(super) fn join_names(names: &[String], more: usize, language: Language) -> S
 
 /// Lists the first few different `names`.
 pub(super) fn list_names<'n>(names: impl Iterator<Item = &'n str>, language: Language) -> String {
-    let mut seen = BTreeSet::new();
+    let mut seen = SortedSet::new();
     let mut names = names.filter(|name| seen.insert(*name));
     let first: Vec<_> = names.by_ref().take(MAX_NAMES).map(str::to_owned).collect();
     join_names(&first, names.count(), language)

@@ -6,6 +6,7 @@ use super::cost_labels::{CostLabels, cost_labels, uncertain_costs};
 use super::names::{join_names, list_names, mentions, same_applies_to, subject_of};
 use super::sites::site_of;
 use super::{SummaryContext, join_sentences};
+use crate::collections::{Order, SortedSet};
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Sentence, keys, numbers};
@@ -17,7 +18,6 @@ use crate::model::result::problem::{CauseKind, Cost, Problem, Remedy, total_cost
 use crate::view_model::diagram::pin::Pin;
 use crate::view_model::results::losses::topic_label;
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
 
 /// This many faults of the logs have an entry of their own. The others share one.
 const MAX_FAULTS: usize = 4;
@@ -51,7 +51,7 @@ pub(super) fn listed_causes(context: &SummaryContext<'_>) -> Vec<ListedCause> {
     let (explained, faults): (Entry<'_>, _) = faults.into_iter().partition(|(_, problem)| {
         uncertain.is_some() && problem.cause.kind == CauseKind::Unreachable
     });
-    let mut costs = BTreeSet::new();
+    let mut costs = SortedSet::new();
     let describe = |(number, entry): (usize, Entry<'_>)| {
         let (indexes, problems): (_, Vec<_>) = entry.into_iter().unzip();
         let brief = describe_causes(context, &problems);
@@ -164,7 +164,7 @@ pub(super) fn pins(context: &SummaryContext<'_>, causes: &[ListedCause]) -> Vec<
 }
 
 /// Returns the kind of the cause, and those of the findings.
-fn kinds_in(problem: &Problem) -> BTreeSet<&str> {
+fn kinds_in(problem: &Problem) -> SortedSet<&str> {
     let of_findings = problem.findings.iter().map(|finding| finding.id.as_str());
     of_findings.chain([problem.id()]).collect()
 }
@@ -277,7 +277,7 @@ fn describe_altered(
 fn losing_names(context: &SummaryContext<'_>, cost: &Cost, cause: &Sentence) -> Facts {
     let language = context.language;
     let mut losing = Vec::from_iter(cost.topics.iter().chain(&cost.queues));
-    losing.sort_by_key(|(_, lost)| Reverse(**lost));
+    losing.order_by_key(|(_, lost)| Reverse(**lost));
     let names = match losing.as_slice() {
         [(only, _)] if mentions(cause, only) => return Facts::new(),
         [(only, _)] => topic_label(only, language).to_string(),

@@ -9,6 +9,7 @@
 use super::identity::{
     MessageForm, StagedKey, WaitingMessages, may_follow_staged_message, possible_original_topics,
 };
+use crate::collections::{Order, SortedMap};
 use crate::model::result::losses::{Loss, LossKind};
 use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::format::message::{self, property_value};
@@ -109,7 +110,7 @@ pub(super) struct LossClassifier<'v> {
     /// Lost delayed, timer and half messages that are not classified yet.
     staged: WaitingMessages<UserLoss>,
     /// The lost half messages, by queue offset.
-    half_messages: BTreeMap<i64, StagedKey>,
+    half_messages: SortedMap<i64, StagedKey>,
     /// The queue offsets of the half messages that op records mark as committed or rolled back. Op
     /// records before the first damage are not read.
     decided: BTreeSet<i64>,
@@ -126,7 +127,7 @@ impl<'v> LossClassifier<'v> {
     pub fn new(delivered: BTreeMap<i32, i64>, visit: &'v mut dyn FnMut(Loss)) -> Self {
         Self {
             staged: WaitingMessages::default(),
-            half_messages: BTreeMap::new(),
+            half_messages: SortedMap::new(),
             decided: BTreeSet::new(),
             listed: MessageIds::default(),
             delivered,
@@ -238,7 +239,7 @@ impl<'v> LossClassifier<'v> {
     /// had not been delivered, so they count as user messages.
     pub fn report_remaining_pending_losses(&mut self) {
         let mut pending: Vec<_> = std::mem::take(&mut self.staged).into_values().collect();
-        pending.sort_by_key(|pending| pending.loss.physical_offset);
+        pending.order_by_key(|pending| pending.loss.physical_offset);
         for loss in pending {
             self.emit_user_loss(loss);
         }

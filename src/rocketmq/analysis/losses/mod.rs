@@ -33,6 +33,7 @@ pub(crate) use kinds::count_intact_user_messages;
 pub use misplaced_records::{MisplacedRecord, misplaced};
 
 use crate::broker::RecoveryResult;
+use crate::collections::{Order, SortedMap};
 use crate::decode::num::{long_of, pos_of, u64_of};
 use crate::model::edit::{self, Edit};
 use crate::model::result::losses::{Loss, LossEvidence, LossFate, Slot};
@@ -59,7 +60,7 @@ use generations::Generations;
 use kinds::LossClassifier;
 use queues::{ConsecutiveMessages, QueueBeforeAndAfterRecovery, RecordQueueResolver};
 use recovered_log::RecoveredLog;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 /// The number of bytes read between two progress reports.
@@ -82,7 +83,7 @@ pub(crate) struct QueueDefects {
     pub unverified: Vec<UnverifiedEntries>,
     /// The number of entries of each queue that point to a filler record, which a repair wrote in
     /// place of a destroyed message.
-    pub fillers: BTreeMap<QueueKey, usize>,
+    pub fillers: SortedMap<QueueKey, usize>,
     /// The messages whose queue offset changes during recovery.
     pub shifted: MessageCounts,
     /// The messages that are not at the queue offset in their header, even if they were not before.
@@ -275,7 +276,7 @@ fn compared_log_range(
     input: &Store,
     original: &Store,
     recovered: &Store,
-    written: &BTreeMap<&StorePath, u64>,
+    written: &SortedMap<&StorePath, u64>,
 ) -> ComparedLogRange {
     let start = records::log_start(original);
     let recovered_files = records::commit_log_files(recovered);
@@ -294,7 +295,7 @@ fn compared_log_range(
 
 /// Returns the write position of each file when the broker is ready. Files that the broker does not
 /// use are left out.
-pub(crate) fn write_position_by_file(outcome: &Outcome) -> BTreeMap<&StorePath, u64> {
+pub(crate) fn write_position_by_file(outcome: &Outcome) -> SortedMap<&StorePath, u64> {
     let present = outcome.files.iter().filter(|file| file.after.is_some());
     let written = present.filter_map(|file| Some((&file.path, file.written?)));
     written.collect()
@@ -327,7 +328,7 @@ fn open_input_queues(
 fn open_queues_before_and_after<'s>(
     input: &'s Store,
     recovered: &'s Store,
-    write_positions: &BTreeMap<&StorePath, u64>,
+    write_positions: &SortedMap<&StorePath, u64>,
     log_end: i64,
 ) -> Result<RecordQueueResolver<'s>, ReadError> {
     let recovered_files = queue_files(recovered);
@@ -353,7 +354,7 @@ pub(crate) fn queue_files(store: &Store) -> Vec<(StorePath, QueueKey, i64)> {
         _ => None,
     });
     let mut files: Vec<_> = files.collect();
-    files.sort_by_key(|(_, _, start)| *start);
+    files.order_by_key(|(_, _, start)| *start);
     files
 }
 

@@ -9,6 +9,7 @@
 mod unmatched;
 
 use super::{CheckContext, LogMessage};
+use crate::collections::Order;
 use crate::decode::num::{java_div, long_len, long_of, pos_of, usize_of};
 use crate::decode::{Cursor, java};
 use crate::facts;
@@ -156,7 +157,7 @@ impl<'s> QueueChecker<'s> {
             }
         }
         for queue in &mut checker.queues {
-            queue.files.sort_by_key(|file| file.start);
+            queue.files.order_by_key(|file| file.start);
             queue.check_sizes_and_gaps(context, findings);
             if let Some(message_end) = queue.last_message_end(log_range.end)? {
                 checker.queued_log_end = checker.queued_log_end.max(message_end);

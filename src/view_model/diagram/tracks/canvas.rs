@@ -2,6 +2,7 @@
 
 use super::retention::Expiry;
 use super::{Subject, Track, TrackOptions, Tracks, axis, problems, readout};
+use crate::collections::Order;
 use crate::contents::log_records::{LogRecord, LogSlice, LogWindow, WindowRequest};
 use crate::decode::num::long_len;
 use crate::facts;
@@ -276,7 +277,7 @@ impl<'c> Canvas<'c> {
         let texts = (elements.flat_map(Element::descendants)).filter_map(Element::text_box);
         let crossed = texts.filter(|(xs, y)| xs.contains(&x) && *y > top);
         let mut baselines = Vec::from_iter(crossed.map(|(_, y)| y));
-        baselines.sort_by(f64::total_cmp);
+        baselines.order_by(f64::total_cmp);
         let gap = |y: &f64| format!("V{:.1}M{x:.1} {:.1}", y - 11.0, y + 3.0);
         let gaps: String = baselines.iter().map(gap).collect();
         format!("M{x:.1} {top}{gaps}V{}", self.y)
@@ -324,7 +325,7 @@ impl<'c> Canvas<'c> {
                 .push(path("file-edge", inner.map(edge).collect::<String>()));
             // The labels are drawn over the edges.
             log.children
-                .sort_by_key(|child| matches!(child.tag, "text" | "g"));
+                .order_by_key(|child| matches!(child.tag, "text" | "g"));
         }
         let mut records = self
             .resolved()
@@ -381,7 +382,7 @@ impl<'c> Canvas<'c> {
                 ));
             }
         }
-        names.sort();
+        names.order();
         self.draw_names(names);
     }
 

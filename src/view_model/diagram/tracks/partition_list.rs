@@ -4,6 +4,7 @@ use super::canvas::{Canvas, LINE, bars};
 use super::queues::{ROW_GAP, ROW_HEIGHT, row_capacity};
 use super::retention::Expiry;
 use super::{TrackOptions, close_up, problems};
+use crate::collections::Order;
 use crate::decode::num::long_len;
 use crate::facts;
 use crate::language::keys;
@@ -80,7 +81,7 @@ fn faulty_first(canvas: &Canvas<'_>) -> [Vec<TopicOrPartition>; 2] {
         |member: &TopicOrPartition| problems::faults_in(canvas, &member.name).next().is_some();
     let (faulty, internal): (Vec<_>, _) = data.internal.iter().cloned().partition(is_faulty);
     let mut user: Vec<_> = data.user.iter().cloned().chain(faulty).collect();
-    user.sort_by_cached_key(|member| member.lost == 0 && !is_faulty(member));
+    user.order_by_cached_key(|member| member.lost == 0 && !is_faulty(member));
     [user, internal]
 }
 
@@ -155,7 +156,7 @@ fn draw_collapsed_partitions(
         }
     }
     // As in each partition, the part that recovery does not read comes first.
-    totals.sort_by_key(|(paint, _)| *paint != Paint::Skipped);
+    totals.order_by_key(|(paint, _)| *paint != Paint::Skipped);
     let all = totals
         .iter()
         .map(|(_, total)| *total)

@@ -3,6 +3,7 @@
 
 use super::axis;
 use super::canvas::Canvas;
+use crate::collections::Order;
 use crate::language::keys;
 use crate::view_model::Tone;
 use crate::view_model::common::scale::Scale;
@@ -38,7 +39,7 @@ fn on_log<'c>(canvas: &Canvas<'c>) -> Vec<(i64, &'c Pin)> {
         sites.filter_map(|(pin, site)| Some((site.offset_in(canvas.options.log)?, pin))),
     );
     pins.retain(|(offset, _)| canvas.tracks.scale.contains(*offset));
-    pins.sort_by_key(|(offset, pin)| (*offset, pin.number));
+    pins.order_by_key(|(offset, pin)| (*offset, pin.number));
     pins
 }
 
@@ -126,7 +127,7 @@ pub(super) fn draw_on_row(
         }
         Some((x_of(site)?.max(row.left + RADIUS), pin))
     }));
-    pins.sort_by(|(left, _), (right, _)| left.total_cmp(right));
+    pins.order_by(|(left, _), (right, _)| left.total_cmp(right));
     let y = row.band.y.midpoint(row.band.bottom());
     for (_, x, pin) in spread(pins.into_iter(), row.right() + RADIUS) {
         canvas.place_pin(pin, (x, y));
