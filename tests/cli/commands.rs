@@ -2,6 +2,7 @@
 
 use crate::support;
 use crate::support::program::{OnDisk, exit_status, files_below, storescope, tar_gz};
+use crate::support::scratch::Scratch;
 use crate::support::texts::shows;
 use crate::support::{case, compare};
 use serde_json::Value as Json;
@@ -496,22 +497,24 @@ fn a_capsule_is_compared_by_its_outcome() {
 
 #[test]
 fn two_capsules_with_one_base_name_both_keep_their_real_names() {
-    let (store, folder) = (OnDisk::of("crash-torn-tail-body"), OnDisk::empty("names"));
-    let [zip, page] = ["case.zip", "case.html"].map(|name| folder.0.join(name));
-    let pack = || storescope(&["capsule", store.path(), "-o", zip.to_str().unwrap()]);
+    let store = Scratch::unpack("advice/operations/rocketmq-five-items");
+    let folder = store.folder.path();
+    let [zip, first] = ["case.zip", "first.zip"].map(|name| folder.join(name));
+    let pack = || store.run(&format!("capsule -o {}", zip.display()));
     let has_aliases = |capsule: &Path| {
         let output = storescope(&["recover", capsule.to_str().unwrap(), "--json"]);
         json(&output).to_string().contains("topic-1")
     };
     pack();
-    // A capsule is recognised by its contents, and a real page would have to be built first.
-    fs::rename(&zip, &page).unwrap();
-    for _ in 0..2 {
-        pack();
-        assert!(!has_aliases(&page) && !has_aliases(&zip));
-    }
-    fs::remove_file(folder.0.join("case.html.names.json")).unwrap();
-    assert!(has_aliases(&page));
+    // A real page would have to be built first, so an empty file stands for the first capsule.
+    fs::rename(&zip, &first).unwrap();
+    fs::write(folder.join("case.html"), "").unwrap();
+    pack();
+    pack();
+    assert!(has_aliases(&first) && !has_aliases(&zip));
+    let kept = folder.join("case.html.names.json");
+    fs::rename(kept, folder.join("first.zip.names.json")).unwrap();
+    assert!(!has_aliases(&first));
 }
 
 /// Losses, plans and scripts all depend on the recovery, so unreadable input produces none of them.

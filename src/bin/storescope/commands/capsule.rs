@@ -91,15 +91,15 @@ pub fn pack_and_write(
     let status = analysis.with_diagnosis(&outcome, |diagnosed| diagnosed.diagnosis.status());
     let capsule = pack(analysis.store(), evidence, now, args.unredacted)
         .map_err(|error| error.to_string())?;
+    let mut names_files = vec![names_file];
     if !capsule.table.is_empty() {
         keep_names_of_sibling(args, output)?;
+        let own = displaced_names_path(output);
+        if own.exists() {
+            names_files.push(OutputFile::new_outside_stores(&args.paths, &own)?);
+        }
     }
-    write_capsule(&capsule, page, &capsule_file, &names_file)?;
-    // The capsule that these names belonged to has just been replaced.
-    let stale = displaced_names_path(output);
-    if !capsule.table.is_empty() && stale.is_file() {
-        fs::remove_file(&stale).map_err(|error| format!("{}: {error}", stale.display()))?;
-    }
+    write_capsule(&capsule, page, &capsule_file, &names_files)?;
     Ok(status.code())
 }
 
@@ -112,8 +112,8 @@ fn keep_names_of_sibling(args: &Args, output: &Path) -> Result<(), String> {
     if !sibling.is_file() || !shared.is_file() || own.exists() {
         return Ok(());
     }
-    OutputFile::new_outside_stores(&args.paths, &own)?;
-    fs::copy(&shared, &own).map_err(|error| format!("{}: {error}", own.display()))?;
+    let names = fs::read(&shared).map_err(|error| format!("{}: {error}", shared.display()))?;
+    OutputFile::new_outside_stores(&args.paths, &own)?.write(&names)?;
     let (sibling, own) = (sibling.display(), own.display());
     queue_note(&format!("the real names of {sibling} are now in {own}"));
     Ok(())
@@ -124,7 +124,7 @@ fn write_capsule(
     capsule: &PackedCapsule,
     page: Option<&str>,
     capsule_file: &OutputFile,
-    names_file: &OutputFile,
+    names_files: &[OutputFile],
 ) -> Result<(), String> {
     let mut bytes = Vec::new();
     match page {
@@ -132,8 +132,8 @@ fn write_capsule(
         None => capsule.write(&mut bytes)?,
     }
     capsule_file.write(&bytes)?;
-    if !capsule.table.is_empty() {
-        names_file.write(capsule.table_as_json().as_bytes())?;
+    for file in names_files.iter().filter(|_| !capsule.table.is_empty()) {
+        file.write(capsule.table_as_json().as_bytes())?;
     }
     Ok(())
 }
