@@ -31,5 +31,6 @@ pub(crate) const REPAIR_QUEUES_WITHOUT_DELETED: &str = "queues-without-deleted";
 pub(crate) const REPAIR_REFETCH: &str = "refetch";
 pub(crate) const REPAIR_SCAN_LIMIT_RAISED: &str = "scan-limit-raised";
 pub(crate) const REPAIR_TIMER_SLOTS_CLEARED: &str = "timer-slots-cleared";
+pub(crate) const REPAIR_TIMER_LIMIT_RAISED: &str = "timer-limit-raised";
 pub(crate) const REPAIR_TIMER_LOOP_ENDED: &str = "timer-loop-ended";
 pub(crate) const REPAIR_TIMER_RECORDS_CLEARED: &str = "timer-records-cleared";

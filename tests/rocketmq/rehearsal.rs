@@ -79,7 +79,11 @@ fn timer_pointers_to_newer_messages_are_cleared() {
 #[test]
 fn a_timed_message_that_exceeds_the_timers_buffer_asks_for_a_higher_limit() {
     let store = only_copy("timed-message-too-large");
-    assert_says(&store, &["maxMessageSize"]);
+    assert_says(&store, &["maxMessageSize=4387"]);
+    // Deleting the queues also frees the timer, but only by losing its messages.
+    let steps = &json(&store, "plan")["plans"][0]["steps"];
+    assert_eq!(steps[0]["setting"], "maxMessageSize");
+    assert!(steps[1].is_null(), "{steps}");
     let store = store.with("--set maxMessageSize=8192");
     assert!(!reports(&store, "timer-message-too-large"));
 }

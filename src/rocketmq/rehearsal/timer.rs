@@ -8,6 +8,8 @@ use crate::collections::{SortedMap, SortedSet};
 use crate::decode::calendar::DAY_MS;
 use crate::decode::java;
 use crate::facts;
+use crate::model::edit::Edit;
+use crate::model::result::plan::Repair;
 use crate::model::{Finding, Location, Scope, Severity};
 use crate::rocketmq::contents::running::TimerRead;
 use crate::rocketmq::format::consume_queue::Unit;
@@ -24,6 +26,8 @@ use std::collections::BTreeSet;
 /// (`TimerMessageStore#getMessageByCommitOffset`).
 const BUFFER_MARGIN: i32 = 100;
 
+const SIZE_LIMIT: &str = "maxMessageSize";
+
 impl Rehearsal<'_> {
     /// `torn` has the log offsets of the messages in the timer's queue that name no destination.
     pub(super) fn walk_timer(
@@ -38,7 +42,10 @@ impl Rehearsal<'_> {
         if reads.is_empty() || skip_setting.is_some_and(|key| self.is_enabled(key)) {
             return Ok(());
         }
-        stops.findings.extend(self.oversized_message(reads));
+        if let Some((finding, repair)) = self.oversized_message(reads) {
+            stops.findings.push(finding);
+            stops.repair = Some(repair);
+        }
         // The timer is safe once it has passed the last such message.
         let torn = SortedSet::from_iter(torn);
         let failing = reads
@@ -119,9 +126,9 @@ impl Rehearsal<'_> {
     }
 
     /// Reports a message that does not fit the timer's buffer. The broker accepts one whose body
-    /// is just within the limit. Only a settings file shows that limit.
-    fn oversized_message(&self, reads: &[TimerRead]) -> Option<Finding> {
-        let limit = match self.options.any_setting("maxMessageSize") {
+    /// is just within the limit. Only a settings file shows that limit. The repair raises it.
+    fn oversized_message(&self, reads: &[TimerRead]) -> Option<(Finding, Repair)> {
+        let limit = match self.options.any_setting(SIZE_LIMIT) {
             Some(value) => java::parse_int(value),
             None => self
                 .options
@@ -135,8 +142,15 @@ impl Rehearsal<'_> {
             .max_by_key(|pointer| pointer.size)?;
         let facts = facts! { size = largest.size, limit = limit, offset = largest.offset };
         (largest.size > limit.saturating_add(BUFFER_MARGIN)).then(|| {
-            Finding::new(ids::TIMER_MESSAGE_TOO_LARGE, Severity::Warning, None, facts)
-                .about(Scope::setting("maxMessageSize"))
+            let finding =
+                Finding::new(ids::TIMER_MESSAGE_TOO_LARGE, Severity::Warning, None, facts);
+            let edits = vec![Edit::Set {
+                setting: SIZE_LIMIT.to_owned(),
+                value: largest.size.to_string(),
+            }];
+            let repair = Repair::new(ids::REPAIR_TIMER_LIMIT_RAISED, edits);
+            let scope = Scope::setting(SIZE_LIMIT);
+            (finding.about(scope.clone()), repair.about(scope))
         })
     }
 
