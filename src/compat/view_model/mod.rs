@@ -5,6 +5,7 @@
 
 pub mod close_up;
 pub mod costs;
+pub(crate) mod figures;
 pub(crate) mod lanes;
 pub(crate) mod log_bars;
 pub mod magnifier;

@@ -4,10 +4,9 @@
 //! A filter is one line, so that it fits in a URL: `orders verdict:cut verdict:rebuilt`. Plain
 //! words filter by name. If there are several verdicts, a partition must have one of them.
 
-use crate::decode::num::{long_len, long_of};
+use crate::decode::num::long_len;
 use crate::facts;
 use crate::language::{Language, Sentence, keys, numbers};
-use crate::model::replay::map::MapFile;
 use crate::model::replay::rule::StepKind;
 use crate::model::result::outcome::BeforeAfter;
 use crate::model::result::partition::{PartitionFate, PartitionVerdict};
@@ -94,19 +93,6 @@ pub fn deciding_step(outcome: &Outcome, partition: &PartitionFate) -> Option<u32
         _ => None,
     };
     Some(found.map_or(last, |step| step.number))
-}
-
-/// Returns the byte range of a partition's segments in the store diagram, whose axis lays all
-/// partitions end to end.
-pub fn partition_range_on_byte_axis(
-    outcome: &Outcome,
-    partition: &PartitionFate,
-) -> Option<(i64, i64)> {
-    let own = |file: &&MapFile| file.path.parent().as_str() == partition.name;
-    let files = outcome.map.files.iter().filter(own);
-    files
-        .map(|file| (file.start, file.start.saturating_add(long_of(file.size))))
-        .reduce(|(from, to), (start, end)| (from.min(start), to.max(end)))
 }
 
 /// The layout of a partition's segments on its own axis of record offsets.
@@ -311,6 +297,8 @@ impl fmt::Display for PartitionFilter {
 
 #[doc(hidden)]
 pub use crate::compat::view_model::browse_partitions::*;
+#[doc(hidden)]
+pub use crate::compat::view_model::figures::partition_range_on_byte_axis;
 
 #[cfg(test)]
 mod tests {

@@ -233,27 +233,6 @@ pub fn main_differences(before: &RecoveryComparison, language: Language) -> Vec<
     differs.into_iter().take(MAX_ROWS).map(swap_sides).collect()
 }
 
-/// Returns the log offsets at which simulated faults damaged the log, so that the store diagram can
-/// mark them.
-pub fn damaged_offsets(outcome: &Outcome, actions: &[SimulatedWriteOrFault]) -> Vec<i64> {
-    let at = |action: &SimulatedWriteOrFault| match action {
-        SimulatedWriteOrFault::Cut { file, at }
-        | SimulatedWriteOrFault::Flip { file, at, .. }
-        | SimulatedWriteOrFault::Zero { file, at, .. }
-        | SimulatedWriteOrFault::Garbage { file, at, .. }
-        | SimulatedWriteOrFault::Checksum { file, at }
-        | SimulatedWriteOrFault::Set { file, at, .. }
-        | SimulatedWriteOrFault::PowerLoss { file, at, .. } => Some((file.clone(), *at)),
-        _ => None,
-    };
-    let on_axis = |(path, at): (StorePath, u64)| {
-        let mut files = outcome.map.files.iter();
-        let file = files.find(|file| file.lane == 0 && file.path == path)?;
-        Some(file.start.saturating_add(long_of(at)))
-    };
-    actions.iter().filter_map(at).filter_map(on_axis).collect()
-}
-
 /// Names a location by the label of the record there, or else by its file and offset.
 pub fn describe_location(
     place: &Location,
@@ -443,5 +422,7 @@ pub fn editable_fields(fields: &FieldTree) -> Vec<(String, String)> {
         .collect()
 }
 
+#[doc(hidden)]
+pub use crate::compat::view_model::figures::damaged_offsets;
 #[doc(hidden)]
 pub use crate::compat::view_model::navigation_lab::*;

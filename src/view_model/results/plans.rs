@@ -327,26 +327,6 @@ pub fn explain_why_repair_first(plans: &[Plan], language: Language) -> Option<Se
     Some(language.sentence(key, &facts! { lost = lost, saved = saved }))
 }
 
-/// Returns the complete advice, for output that does not list the plans: first any restore from a
-/// backup, then the best repair.
-pub fn restore_and_repair_advice(plans: &[Plan], language: Language) -> Option<Sentence> {
-    let all = |first: Sentence, plan| {
-        instructions(plan, language)
-            .into_iter()
-            .fold(first, Sentence::then)
-    };
-    let say = |key| language.sentence(key, &facts! {});
-    let better = explain_why_repair_first(plans, language)?.then(say(keys::PLAN_CHANGE));
-    let better = all(better, self::best_repair(plans)?).then(say(keys::PLAN_THEN));
-    let elsewhere = plans.iter().find(|plan| plan.needs_a_backup());
-    Some(match elsewhere {
-        Some(plan) => all(Sentence::default(), plan)
-            .then(say(keys::PLAN_ELSE))
-            .then(better),
-        None => better,
-    })
-}
-
 /// Returns a short label for the result of a plan, and its colour.
 pub fn result_label(plan: &Plan, language: Language) -> (Sentence, Tone) {
     match (plan.expect.starts, plan.expect.user_lost()) {
@@ -434,6 +414,8 @@ pub fn describe_fastest_plan(plans: &[Plan], language: Language) -> Option<Sente
     )
 }
 
+#[doc(hidden)]
+pub use crate::compat::view_model::figures::restore_and_repair_advice;
 #[doc(hidden)]
 pub use crate::compat::view_model::results_plans::*;
 

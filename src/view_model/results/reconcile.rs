@@ -4,8 +4,6 @@
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
-use crate::model::Outcome;
-use crate::model::result::outcome::EndKind;
 use crate::model::result::plan::{ExpectedPlanResult, Plan};
 
 fn unrepaired(plans: &[Plan]) -> Option<&ExpectedPlanResult> {
@@ -52,22 +50,7 @@ pub fn describe_consumer_totals(
     parts.into_iter().fold(Sentence::default(), Sentence::then)
 }
 
-/// Returns the sum of the diagram's Lost column, if the broker starts and loses exactly that many
-/// messages for good.
-pub fn total_of_lost_column(outcome: &Outcome, plans: &[Plan]) -> Option<u64> {
-    let (losses, effects) = outcome.losses.zip(unrepaired(plans)?.effects)?;
-    let others = [
-        losses.refetched,
-        effects.unlisted_losses(),
-        effects.uncounted_losses,
-    ];
-    let needs_more = plans.first()?.prerequisite.is_some();
-    let is_exact = others == [0; 3]
-        && outcome.end.kind == EndKind::Started
-        && !outcome.is_limited()
-        && !needs_more;
-    Some(losses.lost_user_messages()).filter(|lost| is_exact && *lost > 0)
-}
-
+#[doc(hidden)]
+pub use crate::compat::view_model::figures::total_of_lost_column;
 #[doc(hidden)]
 pub use crate::compat::view_model::verdict::unlisted_losses_tile;
