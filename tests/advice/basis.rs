@@ -90,6 +90,11 @@ fn a_zookeeper_broker_takes_its_role_from_the_settings_or_the_option() {
             sentence(&advice).contains("only copy"),
             depends_on != json!([])
         );
+        // The other answer has a command: `replicas`, or this one with `--replicas 1`.
+        let has_command = advice["steps"][0]["command"]
+            .as_str()
+            .is_some_and(|it| it.contains("replicas"));
+        assert!(has_command || depends_on == json!([]), "{advice}");
         assert_eq!(advice["dependsOn"], depends_on);
     };
     expect(&store, "start", "inferred", json!(["role"]));

@@ -3,6 +3,7 @@
 use crate::support::aged::{aged, index};
 use crate::support::incidents::{LOG, incident, json, overwrite, problems};
 use crate::support::scratch::{Scratch, stdout};
+use fixtures::sampling::sample;
 use rayon::prelude::*;
 use serde_json::Value;
 use std::fs;
@@ -29,7 +30,7 @@ fn is_all_clear(advice: &Value) -> bool {
 
 #[test]
 fn undamaged_stores_get_the_all_clear_whatever_their_history() {
-    let rows = Vec::from_iter(index().filter(|[.., state]| *state != "other"));
+    let rows = sample(index().filter(|[.., state]| *state != "other"), 3);
     rows.into_par_iter().for_each(|[name, broker, _, state]| {
         let mut store = aged(name, 0);
         if state == "healthy" && !broker.is_empty() {

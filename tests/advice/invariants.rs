@@ -9,6 +9,7 @@ use crate::view_model::figures::figures_agree;
 use crate::view_model::missing_values::no_text_has_a_missing_value;
 use crate::view_model::pins::problems_agree;
 use crate::view_model::tracks::diagrams_agree;
+use fixtures::sampling::{sample, step};
 use rayon::prelude::*;
 use serde_json::Value;
 use std::fs;
@@ -148,12 +149,14 @@ fn every_way_to_repair_agrees(store: &Scratch, analysis: &Analysis) -> Verdict {
 #[test]
 fn screen_status_repair_export_and_figures_hold_for_the_recorded_stores() {
     let archives = fs::read_dir(cases().join("incidents")).unwrap();
-    let names: Vec<String> = archives
+    let mut names: Vec<String> = archives
         .map(|entry| entry.unwrap().file_name().into_string().unwrap())
         .filter_map(|name| Some(name.split_once(".tar.")?.0.to_owned()))
         .filter(|name| std::env::var_os("EVERY").is_some() || !SLOW_STORES.contains(&name.as_str()))
         .collect();
     assert!(names.len() >= 12, "{names:?}");
+    names.sort();
+    let names = sample(names, 3);
     let judge = |name: &String| {
         let store = incident(name).with("--at 2026-12-26T13:45Z");
         let analysis = analyse(&store);
@@ -186,7 +189,7 @@ fn screen_status_repair_export_and_figures_hold_for_the_recorded_stores() {
             .iter()
             .filter(|verdicts| verdicts[rule] == Ok(true));
         assert!(
-            applied.count() >= 10,
+            applied.count() >= 10 / step(3),
             "rule {rule} applies to too few stores"
         );
     }

@@ -5,6 +5,7 @@ use crate::support::answers::{prose_lines, sentences};
 use crate::support::incidents::{operation, site};
 use crate::support::scratch::{STARTUP_TIME, Scratch, cases, stdout};
 use crate::support::steps::{run_in_shell, screen};
+use fixtures::sampling::{sample, step};
 use rayon::prelude::*;
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -22,7 +23,7 @@ const FOLDERS: [&str; 8] = [
     "incidents",
 ];
 /// Unless `EVERY` is set, one store in this many is judged.
-const SAMPLE: usize = 4;
+const SAMPLE: usize = 8;
 /// The lowest status of a command that has not done its work.
 const FAILED: i32 = 3;
 
@@ -205,8 +206,8 @@ fn every_answer_is_short_consistent_and_can_be_followed() {
             names.extend((file.split_once(".tar.")).map(|(name, _)| (folder, name.to_owned())));
         }
     }
-    let is_complete = std::env::var_os("EVERY").is_some();
-    let names = Vec::from_iter(names.iter().step_by(if is_complete { 1 } else { SAMPLE }));
+    let is_complete = step(SAMPLE) == 1;
+    let names = sample(&names, SAMPLE);
     let verdicts: Vec<_> = (names.par_iter())
         .map(|(folder, name)| (name, judge(folder, name)))
         .collect();
@@ -230,7 +231,7 @@ fn every_answer_is_short_consistent_and_can_be_followed() {
     if is_complete && long.len() * 10 > damaged.len() {
         faults.extend(long);
     }
-    assert!(healthy.len() * 12 >= names.len() && damaged.len() >= 40);
+    assert!(healthy.len() * 12 >= names.len() && damaged.len() * step(SAMPLE) >= 160);
     assert!(faults.is_empty(), "{faults:#?}");
 }
 

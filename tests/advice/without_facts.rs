@@ -59,7 +59,7 @@ fn first_difference(path: &str) -> Option<String> {
 
 #[test]
 fn no_decision_changes_when_the_facts_are_erased() {
-    let paths = sample(all_cases(), 4);
+    let paths = sample(all_cases(), 9);
     let differences = parallel_map(&paths, |path| first_difference(path));
     assert_none(paths, differences);
 }

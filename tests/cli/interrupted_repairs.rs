@@ -4,11 +4,13 @@ use crate::support::cluster::{Cluster, REPAIR, REVERT, printed};
 use crate::support::incidents::overwrite;
 use crate::support::program::files_below;
 use crate::support::texts::shows;
+use fixtures::sampling::step;
 use rayon::prelude::*;
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Output;
+use std::sync::Mutex;
 use std::time::Duration;
 
 const MARK: &str = ".storescope-repair";
@@ -101,12 +103,17 @@ fn stop_after(cluster: &Cluster, call: &str, writes: usize) -> bool {
 fn interrupt(way: &Way) -> Cluster {
     let is_all_marked =
         |cluster: &Cluster| cluster.stores.iter().all(|store| is_marked(cluster, store));
-    let mut attempts = (0..200).map(|writes| {
+    // The search takes a repair for each write, so the tests share its result.
+    static EARLIEST: Mutex<BTreeMap<&str, usize>> = Mutex::new(BTreeMap::new());
+    let known = EARLIEST.lock().unwrap().get(way.repair).copied();
+    let mut attempts = (known.unwrap_or(0)..200).map(|writes| {
         let cluster = (way.unpack)();
         assert!(stop_after(&cluster, way.repair, writes));
-        cluster
+        (writes, cluster)
     });
-    attempts.find(is_all_marked).unwrap()
+    let (writes, cluster) = attempts.find(|(_, it)| is_all_marked(it)).unwrap();
+    EARLIEST.lock().unwrap().insert(way.repair, writes);
+    cluster
 }
 
 /// Stops the repair after this many writes, and checks both ways out. Returns whether a store had
@@ -167,6 +174,7 @@ fn assert_is_recoverable(
 #[test]
 fn each_command_can_be_stopped_at_every_write() {
     const WRITES_AT_ONCE: usize = 4;
+    let step = step(4);
     for way in [ALONE, UNATTENDED, ALL_NODES] {
         let reference = (way.unpack)();
         reference.expect(way.repair, 0);
@@ -174,7 +182,7 @@ fn each_command_can_be_stopped_at_every_write() {
         let mut stops = Vec::new();
         while stops.iter().all(Option::is_some) {
             let next = (stops.len()..stops.len() + WRITES_AT_ONCE).into_par_iter();
-            stops.par_extend(next.map(|writes| assert_is_recoverable(&way, writes, &repaired)));
+            stops.par_extend(next.map(|turn| assert_is_recoverable(&way, turn * step, &repaired)));
         }
         let count = |was_changed| {
             stops
@@ -183,7 +191,7 @@ fn each_command_can_be_stopped_at_every_write() {
                 .count()
         };
         assert!(
-            count(false) > 4 && count(true) > 4,
+            count(false) > 4 / step && count(true) > 4 / step,
             "{}: {stops:?}",
             way.repair
         );

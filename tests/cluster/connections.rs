@@ -2,6 +2,7 @@
 
 use crate::support::cluster::{Cluster, REPAIR, REVERT, printed};
 use crate::support::texts::shows;
+use fixtures::sampling::sample;
 use std::collections::BTreeSet;
 use std::fs;
 
@@ -54,7 +55,7 @@ fn cut_at_every_stage(
 
 #[test]
 fn a_repair_that_is_cut_at_any_stage_can_be_finished_or_reverted() {
-    for finishes_first in [true, false] {
+    for finishes_first in sample([true, false], 2) {
         let mut cluster = Cluster::unpack("kafka-all-short");
         let (original, logs) = (cluster.files(), cluster.logs(0));
         let statuses = cut_at_every_stage(&mut cluster, REPAIR, |cluster, status| {

@@ -168,7 +168,8 @@ fn a_share_group_past_the_log_end_gets_its_own_command() {
 #[test]
 fn truncated_share_state_is_named_by_its_group() {
     let store = site("kafka-share-page");
-    let headline = "Do not start the broker yet: share group \"workers\" would receive 173";
+    let headline =
+        "Do not start the broker yet: share group \"workers\" would receive 173 finished";
     assert!(screen(&store).starts_with(headline), "{}", screen(&store));
     assert_eq!(row_of(&store, "workers")["next"]["again"]["messages"], 173);
 }

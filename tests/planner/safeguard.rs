@@ -6,6 +6,7 @@ use crate::cli::repair::{all_ways_agree, contents};
 use crate::planner::repair_fit::case;
 use crate::support::incidents::{action, json, local_plans, overwrite, repaired_copy, steps};
 use crate::support::scratch::{Scratch, stdout};
+use fixtures::sampling::{sample, step};
 use rayon::prelude::*;
 use std::collections::HashSet;
 use std::fs;
@@ -274,13 +275,13 @@ fn every_plan_keeps_the_intact_messages_of_a_rearranged_store() {
                 moves.extend(folders.map(|folder| (from, format!("{folder}/{last}"))));
                 moves.extend([".bak", "0"].map(|suffix| (from, format!("{from}{suffix}"))));
             }
-            let mut applied = 0;
+            let (moves, mut applied) = (sample(moves, 3), 0);
             for ((from, to), copies) in moves.iter().flat_map(|it| [(it, false), (it, true)]) {
                 let label = format!("{name}: {from} to {to}, copied: {copies}");
                 applied +=
                     assert_plans_keep_messages(mislay(&store, from, to, copies), release, &label);
             }
             println!("{name}: {} stores, {applied} plans", 2 * moves.len());
-            assert!(applied >= 4, "{name}: {applied}");
+            assert!(applied >= 4 / step(3), "{name}: {applied}");
         });
 }

@@ -5,6 +5,7 @@ use crate::support;
 use crate::support::case::StoreFiles;
 use crate::support::damage::{SeededRng, damage, damage_blindly};
 use crate::support::{case, recovery_options, store_of};
+use fixtures::sampling::step;
 use std::ops::Range;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc;
@@ -264,7 +265,7 @@ fn format_aware_damage_causes_no_panic_or_hang() {
         .into_iter()
         .chain(kafka.map(|case| case.unpacked))
         .collect();
-    trials(0..150, move |seed| {
+    trials(0..150 / step(3) as u64, move |seed| {
         let mut dice = SeededRng::of_seed(seed);
         let mut store = dice.of(&stores).clone();
         damage(&mut store, &mut dice);

@@ -4,6 +4,7 @@ use super::aged::aged;
 use super::incidents::overwrite;
 use super::scratch::Scratch;
 use fastrand::Rng;
+use fixtures::sampling::step;
 use std::fs;
 use std::mem::discriminant;
 use std::ops::Range;
@@ -134,10 +135,10 @@ pub fn damaged(name: &str, faults: &[&Fault]) -> Scratch {
     store
 }
 
-/// Returns the first `count` seeds, or those of `LAW_SEEDS=FIRST..END`.
+/// Returns a sample of the first `count` seeds, or those of `LAW_SEEDS=FIRST..END`.
 pub fn seeds(count: u64) -> Range<u64> {
     let Ok(range) = std::env::var("LAW_SEEDS") else {
-        return 0..count;
+        return 0..count / step(3) as u64;
     };
     let (first, end) = range.split_once("..").unwrap();
     first.parse().unwrap()..end.parse().unwrap()

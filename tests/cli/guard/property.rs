@@ -8,6 +8,7 @@ use crate::support::aged::aged;
 use crate::support::incidents::overwrite;
 use crate::support::scratch::list;
 use fastrand::Rng;
+use fixtures::sampling::step;
 use rayon::prelude::*;
 use std::collections::BTreeSet;
 use std::fs::{self, File};
@@ -248,7 +249,7 @@ fn judge(seed: u64) -> (bool, bool) {
 
 fn seeds() -> Range<u64> {
     let Ok(range) = std::env::var("GUARD_SEEDS") else {
-        return 0..48;
+        return 0..48 / step(3) as u64;
     };
     let (first, end) = range.split_once("..").unwrap();
     first.parse().unwrap()..end.parse().unwrap()
