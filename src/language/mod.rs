@@ -209,11 +209,12 @@ pub use crate::compat::language::root::*;
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::collections::{SortedMap, SortedSet};
+    use crate::collections::SortedSet;
+    use std::collections::BTreeMap;
 
     #[test]
     fn the_two_texts_of_a_key_have_the_same_slots() {
-        let chinese: SortedMap<_, _> = Language::Chinese.texts().collect();
+        let chinese: BTreeMap<_, _> = Language::Chinese.texts().collect();
         // A short form is a part of another text, and the languages may divide that differently.
         let texts = Language::English.texts();
         for (key, english) in texts.filter(|(key, _)| !key.starts_with(tables::SHORT_PREFIX)) {

@@ -296,7 +296,6 @@ pub use crate::compat::contents::loss_table::*;
 mod tests {
     use super::super::filter::TextPattern;
     use super::*;
-    use crate::collections::SortedMap;
     use crate::model::result::losses::{LossEvidence, Slot};
 
     fn loss(topic: &str, queue_offset: i64, fate: LossFate) -> Loss {
@@ -458,7 +457,7 @@ mod tests {
             0
         );
         let topics = table.lost.topics.top_by_losses(1);
-        let hours = SortedMap::from([(0, 2)]);
+        let hours = BTreeMap::from([(0, 2)]);
         assert_eq!((topics[0].topic.as_str(), topics[0].lost), ("Orders", 2));
         assert_eq!((topics[0].readable, &topics[0].hours), (1, &hours));
         let second = table.rows(&LossFilter::default(), 1..2).rows;
@@ -481,7 +480,7 @@ mod tests {
             lost.add(&gone, &clock);
         }
         let topic = lost.top_by_losses(1).remove(0);
-        assert_eq!(topic.hours, SortedMap::from([(HOUR, 1)]));
+        assert_eq!(topic.hours, BTreeMap::from([(HOUR, 1)]));
         assert_eq!(topic.between, Some((HOUR + 2, 3 * HOUR)));
         assert_eq!(topic.timeless, 1, "no later time is known");
     }

@@ -67,7 +67,6 @@ pub(crate) fn of_settings(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::collections::SortedMap;
 
     #[test]
     fn empty_roles_select_zookeeper_mode() {
@@ -78,7 +77,7 @@ mod tests {
             std::rc::Rc::new(b"version=0".to_vec()),
         );
         for (roles, is_kraft) in [("", false), ("broker", true)] {
-            let settings = SortedMap::from([("process.roles".to_owned(), roles.to_owned())]);
+            let settings = BTreeMap::from([("process.roles".to_owned(), roles.to_owned())]);
             let evidence = of_settings(&settings, &input, &folder);
             assert_eq!(evidence.is_for_other_mode, is_kraft);
         }
