@@ -57,6 +57,13 @@ fn groups_show_their_offsets_and_can_be_compared_with_another_node() -> Result<(
     browser.show("positions")?;
     let row = "#positions-groups [data-row='group:orders']";
     browser.wait_for_element(row)?;
+    // No message is lost, so the column would have only zeros.
+    let headings = browser.text("#positions-groups thead")?;
+    assert!(has_text(&headings, "groups.column.lag", &[]), "{headings}");
+    assert!(
+        !has_text(&headings, "groups.column.missed", &[]),
+        "{headings}"
+    );
     let past_end = browser.text(&format!("{row} + tr"))?;
     assert!(
         past_end.contains("TopicB/2") && has_text(&past_end, "groups.past-end", &[]),

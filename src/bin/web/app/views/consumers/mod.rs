@@ -54,7 +54,7 @@ fn Groups(GroupsProps { offsets, view }: &GroupsProps) -> Html {
         .unzip();
     let table = GroupedTable {
         id: "positions-groups",
-        columns: rows::columns(&view.loaded.outcome, language),
+        columns: listing.columns(),
         language,
         folding: use_folding(),
         selected: selected.unwrap_or_default(),

@@ -51,28 +51,34 @@ pub struct Listing<'o> {
     language: Language,
     pub groups: Vec<ConsumerGroup<'o>>,
     incidents: Vec<Incident<'o>>,
+    shown_counts: [bool; 5],
 }
 
-pub fn columns(outcome: &Outcome, language: Language) -> Vec<Column> {
-    vec![
-        Column(broker_text(outcome, keys::GROUPS_COLUMN_NAME, language), ""),
-        Column(
-            broker_text(outcome, keys::GROUPS_RULER, language),
-            "ruler-column wide-only",
-        ),
-        Column(language.text(keys::GROUPS_COLUMN_MISSED), "number"),
-        Column(
-            language.text(keys::GROUPS_COLUMN_MISSED_AFTER),
-            "number medium wide-only",
-        ),
-        Column(language.text(keys::GROUPS_COLUMN_LAG), "number wide-only"),
-        Column(language.text(keys::GROUPS_COLUMN_AGAIN), "number wide-only"),
-        Column(
-            language.text(keys::GROUPS_COLUMN_SKIPPED),
-            "number long wide-only",
-        ),
-        Column(language.text(keys::GROUPS_COLUMN_STATE), "state"),
-    ]
+/// The columns with counts, in the order of [`Listing::cells`].
+const COUNT_COLUMNS: [(&str, &str); 5] = [
+    (keys::GROUPS_COLUMN_MISSED, "number"),
+    (keys::GROUPS_COLUMN_MISSED_AFTER, "number medium wide-only"),
+    (keys::GROUPS_COLUMN_LAG, "number wide-only"),
+    (keys::GROUPS_COLUMN_AGAIN, "number wide-only"),
+    (keys::GROUPS_COLUMN_SKIPPED, "number long wide-only"),
+];
+
+/// Says which of the [`COUNT_COLUMNS`] have anything but zeros. The lag is always shown.
+fn shown_counts(
+    groups: &[ConsumerGroup<'_>],
+    offsets: &ConsumerOffsets,
+    language: Language,
+) -> [bool; 5] {
+    let mut missed = groups
+        .iter()
+        .flat_map(|group| &group.queues)
+        .map(|queue| queue.missed);
+    let misses = missed.clone().any(|[as_it_is, _]| as_it_is != Some(0));
+    let misses_after =
+        missed.any(|[as_it_is, after]| after.is_some() && as_it_is.max(after) > Some(0));
+    let cells = Vec::from_iter(groups.iter().map(|it| it.totals.cells(offsets, language)));
+    let [again, skipped] = [0, 1].map(|column| cells.iter().any(|cells| cells[column] != "0"));
+    [misses, misses_after, true, again, skipped]
 }
 
 fn group_key(group: &ConsumerGroup<'_>) -> String {
@@ -108,9 +114,29 @@ impl<'o> Listing<'o> {
             offsets,
             outcome,
             language,
+            shown_counts: shown_counts(&groups, offsets, language),
             groups,
             incidents: titled.chain(untitled).collect(),
         }
+    }
+
+    pub fn columns(&self) -> Vec<Column> {
+        let column = |(key, class)| Column(broker_text(self.outcome, key, self.language), class);
+        let first = [
+            (keys::GROUPS_COLUMN_NAME, ""),
+            (keys::GROUPS_RULER, "ruler-column wide-only"),
+        ];
+        let counts = self.only_shown(COUNT_COLUMNS);
+        let all = first
+            .into_iter()
+            .chain(counts)
+            .chain([(keys::GROUPS_COLUMN_STATE, "state")]);
+        all.map(column).collect()
+    }
+
+    fn only_shown<T>(&self, counts: impl IntoIterator<Item = T>) -> impl Iterator<Item = T> {
+        let counts = counts.into_iter().zip(self.shown_counts);
+        counts.filter_map(|(count, is_shown)| is_shown.then_some(count))
     }
 
     /// Returns the key and the subject of the row that the route names, or else of the first
@@ -230,7 +256,8 @@ impl<'o> Listing<'o> {
         state: ConsumerState,
     ) -> Vec<Html> {
         let missed = missed.map(|it| it.map_or("–".to_owned(), |n| numbers::grouped(long_of(n))));
-        let counts = (missed.into_iter().chain(counts))
+        let counts = self
+            .only_shown(missed.into_iter().chain(counts))
             .map(|count| html! { <span title={count.clone()}>{ count }</span> });
         let class = if state.needs_attention() {
             "tone-lost"
