@@ -23,6 +23,23 @@ pub fn instructions(plan: &Plan, language: Language) -> Vec<Sentence> {
 
 /// Returns the instruction for one repair.
 pub fn repair_instruction(remedy: &Repair, language: Language) -> Sentence {
+    repair_text(&format!("remedy.{}", remedy.id), remedy, language)
+}
+
+/// Says what a plan changes, in one sentence for each repair.
+pub fn describe_changes(plan: &Plan, language: Language) -> Sentence {
+    let describe = |remedy: &Repair| {
+        let short = format!("remedy.{}.short", remedy.id);
+        match language.find(&short) {
+            Some(_) => repair_text(&short, remedy, language),
+            None => repair_instruction(remedy, language).first_sentence(),
+        }
+    };
+    let changes = plan.remedies.iter().map(describe);
+    changes.fold(Sentence::default(), Sentence::then)
+}
+
+fn repair_text(key: &str, remedy: &Repair, language: Language) -> Sentence {
     let written = remedy.edits.iter().map(|edit| match edit {
         Edit::Write { bytes, .. } => bytes.0.len(),
         _ => 0,
@@ -31,7 +48,7 @@ pub fn repair_instruction(remedy: &Repair, language: Language) -> Sentence {
         names = list_changed_files(&remedy.edits, language),
         bytes = written.fold(0, usize::saturating_add),
     };
-    language.sentence(&format!("remedy.{}", remedy.id), &facts)
+    language.sentence(key, &facts)
 }
 
 /// Lists the first files that `edits` change, and says how many more there are. A renamed file is

@@ -51,6 +51,7 @@ fn assert_clear(browser: &Browser, file: &str) -> Result<Vec<String>> {
         );
     }
     assert_answers_at_a_glance(browser, file)?;
+    assert!(!browser.text("#changes")?.is_empty());
     let cause = browser.text("#cause")?;
     assert!(cause.contains(file), "{cause}");
     assert!(browser.exists("#advice.verdict-lost")?);
