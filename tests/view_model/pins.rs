@@ -18,6 +18,7 @@ use storescope::model::Outcome;
 use storescope::model::result::plan::Plan;
 use storescope::planner::assessment::AssessmentScope;
 use storescope::report::{PictureOptions, saved_picture};
+use storescope::view_model::Tone;
 use storescope::view_model::diagram::pin::Pins;
 use storescope::view_model::diagram::svg::{Element, text_width};
 use storescope::view_model::diagram::tracks::{self, TrackOptions};
@@ -427,4 +428,18 @@ fn a_startup_in_the_past_gets_no_order_to_start() {
         "{headline}"
     );
     assert!(past.steps.is_empty());
+}
+
+#[test]
+fn retention_has_a_milder_pin_than_the_damage_beside_it() {
+    let store = incident("kafka-page-zeroed");
+    let weeks_later = RecoveryOptions {
+        at: Some(1_800_000_000_000),
+        ..RecoveryOptions::default()
+    };
+    let analysis = analyse(&store).with_options(&weeks_later);
+    let outcome = analysis.outcome(&mut drop).unwrap();
+    let summary = summary(&outcome, analysis.plans(&mut drop).ok(), &[], ENGLISH);
+    let tones = Vec::from_iter(summary.pins.iter().map(|pin| pin.tone));
+    assert_eq!(tones, [Tone::Lost, Tone::Warn]);
 }

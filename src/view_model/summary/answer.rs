@@ -74,7 +74,13 @@ impl Answer {
         let mut said = Said::default();
         said.only_new(self.headline.clone());
         self.causes.order_by_key(|cause| cause.is_downtime);
+        // What the crash loses must stand out from what the calendar does.
+        let loses = |cause: &ListedCause| !cause.is_downtime && cause.costs.tone == Tone::Lost;
+        let has_worse = self.causes.iter().any(loses);
         for cause in &mut self.causes {
+            if cause.is_downtime && has_worse {
+                cause.costs.tone = Tone::Warn;
+            }
             let (own, rest) = take(&mut cause.sentence).split_first_sentence();
             said.only_new(own.clone());
             cause.sentence = own.then(said.only_new(rest));
