@@ -106,6 +106,16 @@ fn draw_list_row(canvas: &mut Canvas<'_>, row: &DiagramRow<'_>) {
                 &track,
                 problems::ranges_with_damage(canvas, &log).into_iter(),
             );
+            if shapes.is_empty() {
+                const PIN_CLEARANCE: f64 = 24.0;
+                let (x, y) = (track.left + PIN_CLEARANCE, track.band.baseline() - 6.0);
+                shapes.push(text(
+                    "count",
+                    x,
+                    y,
+                    input.language.text(keys::TRACKS_NO_RECORDS),
+                ));
+            }
             let expiry = Expiry::of(&input, log.name).filter(|_| is_final);
             shapes.extend(expiry.and_then(|it| it.draw(&track)));
             shapes
