@@ -39,7 +39,6 @@ fn assert_clear(browser: &Browser, file: &str) -> Result<Vec<String>> {
     for part in [
         "#verdict",
         "#cause",
-        "#keep-stopped",
         "#fix > li",
         "#map .log",
         "#map [data-problem='1']",
@@ -201,6 +200,7 @@ fn the_start_page_has_a_default_store_of_each_broker() -> Result<()> {
         browser.click(&format!("#app .sample[data-id='{sample}']"))?;
         browser.move_pointer_away()?;
         assert_clear(&browser, file)?;
+        assert!(is_in_viewport(&browser, "#keep-stopped")?);
         browser.click(".logo")?;
     }
     Ok(())
