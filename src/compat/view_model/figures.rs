@@ -11,17 +11,12 @@ use crate::model::result::partition::PartitionFate;
 use crate::model::result::plan::Plan;
 use crate::store::StorePath;
 use crate::view_model::results::plans::{best_repair, explain_why_repair_first, instructions};
+use crate::view_model::results::reconcile::unrepaired;
 
 /// Returns the sum of the diagram's Lost column, if the broker starts and loses exactly that many
 /// messages for good.
 pub fn total_of_lost_column(outcome: &Outcome, plans: &[Plan]) -> Option<u64> {
-    let (losses, effects) = outcome.losses.zip(
-        plans
-            .iter()
-            .find(|plan| plan.is_unrepaired())?
-            .expect
-            .effects,
-    )?;
+    let (losses, effects) = outcome.losses.zip(unrepaired(plans)?.effects)?;
     let others = [
         losses.refetched,
         effects.unlisted_losses(),

@@ -6,7 +6,7 @@ use crate::facts;
 use crate::language::{Language, Sentence, keys};
 use crate::model::result::plan::{ExpectedPlanResult, Plan};
 
-fn unrepaired(plans: &[Plan]) -> Option<&ExpectedPlanResult> {
+pub(crate) fn unrepaired(plans: &[Plan]) -> Option<&ExpectedPlanResult> {
     let plan = plans.iter().find(|plan| plan.is_unrepaired())?;
     Some(&plan.expect)
 }
