@@ -167,10 +167,19 @@ impl GroupTotals<'_> {
     /// Returns the table cells for the messages that the group receives again, skips, and has yet
     /// to receive. A count that the files cannot determine is not shown as 0.
     pub fn cells(&self, offsets: &ConsumerOffsets, language: Language) -> [String; 3] {
-        let rows = || offsets.groups.iter().filter(|row| row.group == self.group);
-        let is_undecided = rows().any(|row| row.next.offset.is_none());
+        let rows = offsets.groups.iter().filter(|row| row.group == self.group);
+        self.cells_for_rows(rows, language)
+    }
+
+    /// Like [`Self::cells`], for a caller that already has the group's `rows`.
+    pub(super) fn cells_for_rows<'r>(
+        &self,
+        mut rows: impl Iterator<Item = &'r GroupProgress> + Clone,
+        language: Language,
+    ) -> [String; 3] {
+        let is_undecided = rows.clone().any(|row| row.next.offset.is_none());
         let undecided = is_undecided.then_some(keys::RESULT_UNKNOWN);
-        let skips_new = rows().any(|row| row.next.why.id == MOVED_TO_QUEUE_END);
+        let skips_new = rows.any(|row| row.next.why.id == MOVED_TO_QUEUE_END);
         let cell = |count: u64, caveat: Option<&'static str>| match caveat {
             None => numbers::grouped(long_of(count)),
             Some(key) if count == 0 => language.text(key).to_owned(),

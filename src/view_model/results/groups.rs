@@ -138,6 +138,12 @@ impl ConsumerGroup<'_> {
         [0, 1].map(|plan| self.queues.iter().map(|it| *it.missed.get(plan)?).sum())
     }
 
+    /// Returns its [`GroupTotals::cells`], without a search through the rows of all groups.
+    pub fn cells(&self, language: Language) -> [String; 3] {
+        let rows = self.queues.iter().map(|queue| queue.progress);
+        self.totals.cells_for_rows(rows, language)
+    }
+
     /// Says what the startup does to the group.
     pub fn describe(&self, broker: &BrokerUsed, language: Language) -> Sentence {
         let count = |state| self.queues.iter().filter(|it| it.state == state).count();

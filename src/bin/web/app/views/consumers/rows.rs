@@ -64,11 +64,7 @@ const COUNT_COLUMNS: [(&str, &str); 5] = [
 ];
 
 /// Says which of the [`COUNT_COLUMNS`] have anything but zeros. The lag is always shown.
-fn shown_counts(
-    groups: &[ConsumerGroup<'_>],
-    offsets: &ConsumerOffsets,
-    language: Language,
-) -> [bool; 5] {
+fn shown_counts(groups: &[ConsumerGroup<'_>], language: Language) -> [bool; 5] {
     let mut missed = groups
         .iter()
         .flat_map(|group| &group.queues)
@@ -76,7 +72,7 @@ fn shown_counts(
     let misses = missed.clone().any(|[as_it_is, _]| as_it_is != Some(0));
     let misses_after =
         missed.any(|[as_it_is, after]| after.is_some() && as_it_is.max(after) > Some(0));
-    let cells = Vec::from_iter(groups.iter().map(|it| it.totals.cells(offsets, language)));
+    let cells = Vec::from_iter(groups.iter().map(|it| it.cells(language)));
     let [again, skipped] = [0, 1].map(|column| cells.iter().any(|cells| cells[column] != "0"));
     [misses, misses_after, true, again, skipped]
 }
@@ -114,7 +110,7 @@ impl<'o> Listing<'o> {
             offsets,
             outcome,
             language,
-            shown_counts: shown_counts(&groups, offsets, language),
+            shown_counts: shown_counts(&groups, language),
             groups,
             incidents: titled.chain(untitled).collect(),
         }
@@ -201,7 +197,7 @@ impl<'o> Listing<'o> {
 
     fn add_group(&self, rows: &mut Rows<'_>, group: &ConsumerGroup<'_>, search: &str) {
         let key = group_key(group);
-        let [again, skipped, lag] = group.totals.cells(self.offsets, self.language);
+        let [again, skipped, lag] = group.cells(self.language);
         let is_open = rows.row(Row {
             key: key.clone(),
             name: html! { <b>{ group.totals.group }</b> },
