@@ -34,7 +34,16 @@ impl Analysis {
         options: &RecoveryOptions,
         progress: &mut dyn FnMut(Progress),
     ) -> Vec<(String, Self)> {
-        let nodes = input::SUPPORTED.open_nodes(files, options, progress);
+        Self::of_nodes(
+            input::SUPPORTED.open_nodes(files, options, progress),
+            options,
+        )
+    }
+
+    pub(super) fn of_nodes(
+        nodes: Vec<(String, input::OpenedStore)>,
+        options: &RecoveryOptions,
+    ) -> Vec<(String, Self)> {
         nodes
             .into_iter()
             .map(|(folder, opened)| {

@@ -70,6 +70,7 @@ use std::rc::Rc;
 /// What a program needs to connect [`ClusterNode`]s across hosts. None of it opens a store.
 #[doc(hidden)]
 pub mod nodes {
+    pub use super::nodes_in_input::open_nodes_and_summaries;
     pub use super::summary_files::read_summaries;
     pub use crate::cluster::equalize::Equalizer;
     pub use crate::cluster::summary::NodeSummary;

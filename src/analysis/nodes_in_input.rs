@@ -1,10 +1,10 @@
 //! Compares the nodes whose stores or summary files are all in one input.
 
-use super::summary_files::{read_summary, summary_files};
+use super::summary_files::{read_summaries, read_summary, summary_files};
 use super::{Analysis, ClusterNode};
 use crate::broker::RecoveryOptions;
 use crate::cluster::compare_peers;
-use crate::cluster::peer::{InProcess, Result, as_peers};
+use crate::cluster::peer::{InProcess, Result, Saved, as_peers};
 use crate::contents::replicas::ReplicaComparison;
 use crate::contents::rows::Explanation;
 use crate::facts;
@@ -12,15 +12,34 @@ use crate::input::{SUPPORTED, files_named_as_summaries};
 use crate::model::{Fact, Progress};
 use crate::store::Store;
 
+/// The stores of several nodes, each with the name of its folder, and the summaries of others.
+type StoresAndSummaries = (Vec<(String, Analysis)>, Vec<Saved>);
+
+/// Opens every node among `files`. An archive is expanded only once.
+#[doc(hidden)]
+pub fn open_nodes_and_summaries(
+    files: Store,
+    options: &RecoveryOptions,
+    progress: &mut dyn FnMut(Progress),
+) -> Result<StoresAndSummaries> {
+    let (expanded, findings) = SUPPORTED.expand_archives(files, progress);
+    let nodes = SUPPORTED.open_expanded_nodes(&expanded, &findings, options);
+    Ok((
+        Analysis::of_nodes(nodes, options),
+        read_summaries(expanded)?,
+    ))
+}
+
 /// Compares the stores and the summaries among `files`, with each node's own problems.
 pub(crate) fn compare_nodes_in(
     files: Store,
     options: &RecoveryOptions,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<ReplicaComparison> {
-    let (expanded, _) = SUPPORTED.expand_archives(files.clone(), progress);
+    let (expanded, findings) = SUPPORTED.expand_archives(files.clone(), progress);
     let mut summaries = files_named_as_summaries(&expanded);
-    let mut analyses = Analysis::nodes_from_files(expanded, options, progress);
+    let nodes = SUPPORTED.open_expanded_nodes(&expanded, &findings, options);
+    let mut analyses = Analysis::of_nodes(nodes, options);
     if analyses.is_empty() {
         let analysis = Analysis::from_files(files.clone(), options, progress).map_err(|why| {
             Explanation::new(

@@ -3,7 +3,7 @@
 use super::{BrokerList, OpenedStore};
 use crate::broker::RecoveryOptions;
 use crate::contents::replicas::SUMMARY_ENDING;
-use crate::model::Progress;
+use crate::model::{Finding, Progress};
 use crate::store::{ReadAt, Store, StorePath};
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -20,14 +20,31 @@ impl BrokerList<'_> {
         options: &RecoveryOptions,
         progress: &mut dyn FnMut(Progress),
     ) -> Vec<(String, OpenedStore)> {
-        let (input, _) = self.expand_archives(input, progress);
-        let folders = self.store_folders(&input);
-        if self.split_store_main_folder(&input, &folders).is_some() {
+        let (input, findings) = self.expand_archives(input, progress);
+        self.open_expanded_nodes(&input, &findings, options)
+    }
+
+    /// Like [`Self::open_nodes`], for an input whose archives are expanded. Each node gets the
+    /// warnings among their `findings`, because it may lack the files that were left out.
+    pub(crate) fn open_expanded_nodes(
+        self,
+        input: &Store,
+        findings: &[Finding],
+        options: &RecoveryOptions,
+    ) -> Vec<(String, OpenedStore)> {
+        let folders = self.store_folders(input);
+        if self.split_store_main_folder(input, &folders).is_some() {
             return Vec::new();
         }
+        let open = |node: StorePath| {
+            let mut opened = self.open_node(input, &node, options)?;
+            let warnings = findings.iter().filter(|finding| finding.is_serious());
+            opened.findings.extend(warnings.cloned());
+            Some((node.to_string(), opened))
+        };
         node_folders(&folders)
             .into_iter()
-            .filter_map(|node| Some((node.to_string(), self.open_node(&input, &node, options)?)))
+            .filter_map(open)
             .collect()
     }
 

@@ -7,6 +7,7 @@ use rawzip::CompressionMethod;
 use std::fs::{self, File};
 use std::io::{Seek, SeekFrom, Write};
 use std::rc::Rc;
+use storescope::Analysis;
 use storescope::broker::{BadRequest, RecoveryOptions};
 use storescope::input::{self, OpenedStore};
 use storescope::language::Language;
@@ -741,5 +742,22 @@ fn zeros_that_end_at_a_header_or_near_the_end_are_reported() {
                 .any(|finding| finding.id == "archive-cut"),
             "{zeroed}"
         );
+    }
+}
+
+#[test]
+fn each_node_in_an_archive_is_told_what_was_left_out() {
+    let tar = tar_of(&[
+        ("n1/commitlog/00000000000000000000", Some(b"one".as_slice())),
+        ("n2/commitlog/00000000000000000000", Some(b"old")),
+        ("n2/commitlog/00000000000000000000", Some(b"new")),
+    ]);
+    let files = input_files(&[("nodes.tar", tar)]);
+    let nodes = Analysis::nodes_from_files(files, &RecoveryOptions::default(), &mut drop);
+    assert_eq!(nodes.len(), 2);
+    for (name, node) in nodes {
+        let lines = input_findings(node.opened());
+        let is_told = |line: &String| line.starts_with("archive-left-earlier");
+        assert!(lines.iter().any(is_told), "{name}: {lines:?}");
     }
 }

@@ -13,7 +13,7 @@ use std::slice;
 use storescope::Analysis;
 use storescope::advice::Status;
 use storescope::analysis::nodes::peer::{InProcess, Peer, Saved};
-use storescope::analysis::nodes::{compare_remaining_peers, read_summaries};
+use storescope::analysis::nodes::{compare_remaining_peers, open_nodes_and_summaries};
 use storescope::contents::replicas::ReplicaComparison;
 
 /// Prints what is wrong with the cluster, what that costs, and what to do.
@@ -80,10 +80,9 @@ fn boxed(summary: Saved) -> Box<dyn Peer> {
 pub fn find_nodes(args: &Args) -> Result<Vec<Box<dyn Peer>>, String> {
     let files = input::list_files(slice::from_ref(&args.path))?;
     let options = args.startup_options();
-    let nodes = with_read_progress(|progress| {
-        Analysis::nodes_from_files(files.clone(), &options, progress)
-    });
-    let summaries = read_summaries(files.clone()).map_err(|why| explain(args, &why))?;
+    let found =
+        with_read_progress(|progress| open_nodes_and_summaries(files.clone(), &options, progress));
+    let (nodes, summaries) = found.map_err(|why| explain(args, &why))?;
     if nodes.is_empty() && summaries.is_empty() && args.path.is_file() {
         input::report_unreadable(input::open_listed(files, &options)?.opened());
     }
