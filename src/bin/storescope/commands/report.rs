@@ -14,6 +14,7 @@ use std::process::ExitCode;
 use storescope::Analysis;
 use storescope::advice::Status;
 use storescope::contents::replicas::ReplicaComparison;
+use storescope::model::result::outcome::EndKind;
 use storescope::report::{self, Format, ReportOptions};
 use storescope::types::SimulationError;
 
@@ -38,7 +39,9 @@ fn write_for_store(
 ) -> Result<ExitCode, SimulationError> {
     let evidence =
         with_read_progress(|progress| analysis.evidence_for_output(args.unredacted, progress))?;
-    let mut status = status_of_store(args, analysis)?.code();
+    let outcome = with_read_progress(|progress| analysis.outcome(progress))?;
+    note_ignored_input(args, &outcome);
+    let mut status = analysis.with_diagnosis(&outcome, |it| it.diagnosis.status().code());
     if evidence.losses.is_none() && evidence.outcome.end.is_loaded() {
         print_error("the losses could not be counted; the report says why");
         status = EXIT_FAILED;
@@ -50,7 +53,8 @@ fn write_for_store(
     Ok(files.write((evidence, repaired), report::report_of_outcomes, status))
 }
 
-/// The status is at least that of the `first` store, because scripts rely on that for a folder.
+/// Scripts rely on the status that a folder had when only its `first` store was analysed: it needs
+/// attention, or that store does not start.
 fn write_for_folder(
     args: &Args,
     first: &Analysis,
@@ -61,14 +65,14 @@ fn write_for_folder(
         withdraw_note(&note);
     }
     queue_note("the report covers all nodes, unless --store chooses one");
-    let status = status_of_store(args, first)?.max(Status::of_replicas(&nodes));
+    let outcome = &with_read_progress(|progress| first.startup(progress))?.outcome;
+    note_ignored_input(args, outcome);
+    let status = match outcome.end.kind {
+        EndKind::Started => Status::NeedsAttention,
+        EndKind::Refused | EndKind::Hangs => Status::NoStartup,
+        EndKind::Unreadable => Status::NoResult,
+    };
     Ok(files.write(nodes, report::cluster_report, status.code()))
-}
-
-fn status_of_store(args: &Args, analysis: &Analysis) -> Result<Status, SimulationError> {
-    let outcome = with_read_progress(|progress| analysis.outcome(progress))?;
-    note_ignored_input(args, &outcome);
-    Ok(analysis.with_diagnosis(&outcome, |diagnosed| diagnosed.diagnosis.status()))
 }
 
 /// Compares the stores below the path, if they are replicas and none is chosen. JSON always
