@@ -16,6 +16,8 @@ use std::process::ExitCode;
 use storescope::Analysis;
 use storescope::analysis::{displaced_names_path, names_file_path};
 use storescope::capsule::pack::{PackedCapsule, pack};
+use storescope::facts;
+use storescope::language::keys;
 use storescope::model::result::outcome::EndKind;
 use storescope::types::SimulationError;
 
@@ -114,8 +116,9 @@ fn keep_names_of_sibling(args: &Args, output: &Path) -> Result<(), String> {
     }
     let names = fs::read(&shared).map_err(|error| format!("{}: {error}", shared.display()))?;
     OutputFile::new_outside_stores(&args.paths, &own)?.write(&names)?;
-    let (sibling, own) = (sibling.display(), own.display());
-    queue_note(&format!("the real names of {sibling} are now in {own}"));
+    let facts =
+        facts! { capsule = sibling.display().to_string(), path = own.display().to_string() };
+    queue_note(&args.language.plain(keys::SCREEN_NAMES_MOVED, &facts));
     Ok(())
 }
 

@@ -8,7 +8,7 @@ use crate::progress::with_read_progress;
 use crate::terminal::{EXIT_FAILED, print_error, queue_note};
 use std::process::ExitCode;
 use storescope::Analysis;
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use storescope::model::Severity;
 use storescope::model::result::advice::AdvisedAction;
 use storescope::model::result::outcome::{EndKind, Outcome};
@@ -71,8 +71,7 @@ fn after_chosen_plan(
         if diagnosis.action() == AdvisedAction::Unknown
             && best.is_some_and(|it| !it.is_unrepaired())
         {
-            let error = "no repair is advised for this store; leave out --after-repair, or add --plan N from storescope plan";
-            return Err(error.into());
+            return Err(args.language.text(keys::SCREEN_NO_ADVISED_REPAIR).into());
         }
         return Ok(with_read_progress(|progress| {
             analysis.after_repair(progress)
