@@ -124,7 +124,7 @@ fn a_version_that_the_files_contradict_is_not_repaired(files: &Store) -> Verdict
 }
 
 fn store_names() -> Vec<String> {
-    if std::env::var_os("EVERY").is_none() {
+    if !fixtures::sampling::is_complete() {
         return SAMPLE.map(str::to_owned).into();
     }
     let archives = fs::read_dir(cases().join("incidents")).unwrap();

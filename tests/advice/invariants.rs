@@ -9,7 +9,7 @@ use crate::view_model::figures::figures_agree;
 use crate::view_model::missing_values::no_text_has_a_missing_value;
 use crate::view_model::pins::problems_agree;
 use crate::view_model::tracks::diagrams_agree;
-use fixtures::sampling::{sample, step};
+use fixtures::sampling::{is_complete, sample, step};
 use rayon::prelude::*;
 use serde_json::Value;
 use std::fs;
@@ -152,7 +152,7 @@ fn screen_status_repair_export_and_figures_hold_for_the_recorded_stores() {
     let mut names: Vec<String> = archives
         .map(|entry| entry.unwrap().file_name().into_string().unwrap())
         .filter_map(|name| Some(name.split_once(".tar.")?.0.to_owned()))
-        .filter(|name| std::env::var_os("EVERY").is_some() || !SLOW_STORES.contains(&name.as_str()))
+        .filter(|name| is_complete() || !SLOW_STORES.contains(&name.as_str()))
         .collect();
     assert!(names.len() >= 12, "{names:?}");
     names.sort();

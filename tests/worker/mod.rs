@@ -91,11 +91,7 @@ fn the_worker_gives_the_verdict_and_the_counts_of_the_command_line() {
         .filter_map(|name| Some(name.split_once(".tar.")?.0.to_owned()))
         .collect();
     names.sort();
-    let step = if std::env::var_os("EVERY").is_some() {
-        1
-    } else {
-        8
-    };
+    let step = fixtures::sampling::step(8);
     let differences = |name: &String| {
         let store = incident(name).with(&format!("--at {NOW_MS}"));
         let mut of_command = json(&store, "recover");
