@@ -22,6 +22,7 @@ use storescope::rocketmq::release::Release;
 use storescope::rocketmq::startup::metadata::config;
 use storescope::store::{Store, StorePath};
 use storescope::view_model::results::consumer_offsets::lines;
+use storescope::view_model::results::groups::{ConsumerState, consumer_groups};
 
 const RELEASES: [&str; 5] = ["4.9.3", "4.9.8", "5.1.4", "5.3.3", "5.5.1"];
 
@@ -643,6 +644,11 @@ fn dead_letter_messages_are_reported() {
     let given_up = made().renamed("%RETRY%group-1", "%DLQ%group-1");
     given_up.assert_finding("positions-dead-letters", &[("messages", 9), ("lately", 9)]);
     made().assert_no_finding("positions-dead-letters");
+    // They come from the application, and say nothing about how the group resumes.
+    let offsets = given_up.offsets("\"ccc@group-1\":{0:1}").consumer_offsets();
+    let groups = consumer_groups(&offsets);
+    let group = groups.iter().find(|it| it.totals.group == "group-1");
+    assert_eq!(group.unwrap().state, ConsumerState::Resumes);
 }
 
 /// Users mistake the topic of these events for a backup of the messages that their consumers

@@ -203,7 +203,8 @@ pub fn consumer_groups_under_plans<'o>(
                 || expires_unread && it.is(FindingRole::UnreadExpires)
         };
         let findings: Vec<_> = offsets.findings.iter().filter(is_about_group).collect();
-        let is_warned = findings.iter().any(|finding| finding.is_serious());
+        let is_warned =
+            (findings.iter()).any(|it| it.is_serious() && !it.is(FindingRole::Workload));
         // A group that is alive can have an old offset in a queue that it no longer reads.
         let is_alive =
             (queues.iter()).any(|it| it.has_read && !is_internal_topic(&it.progress.topic));
