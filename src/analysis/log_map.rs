@@ -4,7 +4,7 @@
 use super::Analysis;
 use crate::collections::Order;
 use crate::contents::log_records::{LogPoint, LogRecord};
-use crate::contents::loss_map::{DamagedRange, DiagramRowLosses, LossClass, LossMap};
+use crate::contents::loss_map::{DamagedRange, DiagramRowLosses, LossClass, LossMap, LossRanges};
 use crate::evidence::Evidence;
 use crate::input;
 use crate::model::{Location, Outcome};
@@ -69,6 +69,24 @@ impl Analysis {
             }
         }
         Ok(damage)
+    }
+
+    /// Adds the damage and the fillers to `map`. In an edited log, a destroyed message whose bytes
+    /// are intact again has been replaced.
+    pub(crate) fn complete_map(&self, map: &mut LossMap) -> Result<(), ReadError> {
+        map.damage = self.damaged_ranges(map)?;
+        let is_examined = self.unedited.is_some() && map.damage.len() < MAX_DAMAGED_RANGES;
+        let destroyed = map.log.classes.get(&LossClass::Destroyed);
+        let destroyed = destroyed.filter(|lost| is_examined && !lost.is_merged);
+        let ranges = destroyed.into_iter().flat_map(LossRanges::ranges);
+        let is_intact = |(from, to): &(i64, i64)| {
+            (map.damage_in("")).all(|damage| damage.to < *from || *to < damage.from)
+        };
+        map.filled = ranges
+            .map(|it| (it.from, it.to))
+            .filter(is_intact)
+            .collect();
+        Ok(())
     }
 
     /// Adds the damage that overlaps `suspect` to `found`, each range with its first bytes.

@@ -139,7 +139,8 @@ impl Analysis {
         let visit = &mut |loss| table.add(&loss, &startup.outcome.map.clock);
         let (baseline, options) = (repaired.baseline(), &repaired.options);
         outcome.losses = visit_losses(baseline, startup, options, visit, progress)?;
-        let losses = table.map;
+        let mut losses = table.map;
+        repaired.complete_map(&mut losses)?;
         Ok(Some(RepairedStartup { outcome, losses }))
     }
 

@@ -234,6 +234,9 @@ pub struct LossMap {
     pub last_time: Option<(i64, i64)>,
     /// The damage of each log in offset order, from [`crate::Analysis::damaged_ranges`].
     pub damage: Vec<DamagedRange>,
+    /// The offsets of the commit log at which fillers have replaced destroyed messages.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) filled: Vec<(i64, i64)>,
     /// The files that retention deletes in the first hour. Only a worker's response has them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub expiring: Vec<(StorePath, ScheduledDeletion)>,

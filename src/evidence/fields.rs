@@ -200,7 +200,7 @@ redactions! {
     LogSlice { log: topic; from, to }
     LogRecord { place, message; from, to, batch, time_ms, is_intact, loss }
     MessageIdentity { topic: topic, key: remove; slot, is_indexed }
-    LossMap { rows: topic_keys, log, damage, expiring: remove; last_time }
+    LossMap { rows: topic_keys, log, damage, filled: keep, expiring: remove; last_time }
     DiagramRowLosses { file, classes: keep, user_by_queue: keep; user }
     DamagedRange { log: path_unless_empty; from, to, bytes, kind, destroyed, is_lower_bound }
 

@@ -191,7 +191,7 @@ impl StoreSession {
     }
 
     fn with_damage(&self, mut lost: LossTable) -> Result<LossTable, ReadError> {
-        lost.map.damage = self.analysis.damaged_ranges(&lost.map)?;
+        self.analysis.complete_map(&mut lost.map)?;
         Ok(lost)
     }
 

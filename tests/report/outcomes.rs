@@ -35,6 +35,18 @@ fn a_store_has_both_outcomes_under_the_same_placeholders() {
 }
 
 #[test]
+fn fillers_take_the_place_of_the_damage_after_the_repair() {
+    let svg = picture(
+        &Scratch::unpack("advice/operations/rocketmq-filler-under-timer"),
+        "store",
+    );
+    let (now, repaired) = outcomes(&svg);
+    let (damage, filler) = ("data-paint=\"destroyed\"", "data-paint=\"filler\"");
+    assert!(now.contains(damage) && !now.contains(filler));
+    assert!(repaired.contains(filler) && !repaired.contains(damage));
+}
+
+#[test]
 fn a_store_without_a_repair_has_one_outcome() {
     let svg = picture(&incident("kafka-healthy"), "store");
     assert!(svg.contains("data-row=") && !svg.contains("After the repair"));

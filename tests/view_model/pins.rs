@@ -315,6 +315,14 @@ fn damage_that_loses_no_known_record_is_drawn_in_a_row_of_its_own() {
 }
 
 #[test]
+fn a_partition_without_segments_is_drawn_as_missing() {
+    let picture = result_picture(&Scratch::unpack("advice/operations/kafka-segments-gone"));
+    let mut rows = with_class(&picture, "queue").chain(with_class(&picture, "queue chosen"));
+    let row = rows.find(|row| row.attribute("data-row") == Some("metrics-0"));
+    assert_eq!(paints(row.unwrap()), ["destroyed"]);
+}
+
+#[test]
 fn partitions_that_a_failed_startup_never_reads_are_not_blank() {
     let store = Scratch::unpack("advice/all_clear/kafka-3.5.1-newest-snapshot-zeroed");
     let picture = result_picture(&store);

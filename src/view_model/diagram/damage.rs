@@ -18,6 +18,21 @@ pub(super) fn painted(input: &DiagramInput<'_>, log: &str) -> Vec<PaintedRange> 
     input.data.losses.damage_in(log).map(paint).collect()
 }
 
+/// Returns the fill for lost messages in `from..to` of the commit log.
+pub(super) fn paint_of_loss(
+    input: &DiagramInput<'_>,
+    class: LossClass,
+    (from, to): (i64, i64),
+) -> Paint {
+    let mut filled = input.data.losses.filled.iter();
+    match class {
+        LossClass::Destroyed if filled.any(|(start, end)| *start < to && from < *end) => {
+            Paint::Filler
+        }
+        _ => Paint::Loss(class),
+    }
+}
+
 /// Returns the damage at an offset of a log.
 pub(super) fn at<'d>(input: &DiagramInput<'d>, log: &str, offset: i64) -> Option<&'d DamagedRange> {
     let mut damage = input.data.losses.damage_in(log);

@@ -139,7 +139,10 @@ pub(super) fn scanned_log_ranges(
     let regions = input.ground.log.regions_on(state, scale);
     let mut spans: Vec<PaintedRange> = Vec::new();
     for LogRegion { from, to, tone } in regions {
-        let mut paint = Paint::from_tone(tone);
+        let mut paint = match Paint::from_tone(tone) {
+            Paint::NotReached => Paint::of_unread(input.outcome, state),
+            paint => paint,
+        };
         // Padding at the end of a file takes the previous fill if it is narrower than a pixel, so
         // that it does not split a labelled bar.
         let is_invisible = paint == Paint::Unused && scale.x(to) - scale.x(from) < 1.0;
@@ -171,7 +174,8 @@ pub(super) fn log_ranges_at(
             && class > LossClass::Unreachable
             && !(class == LossClass::Destroyed && is_measured())
         {
-            paint_over(&mut spans, PaintedRange::new(from, to, Paint::Loss(class)));
+            let paint = damage::paint_of_loss(input, class, (from, to));
+            paint_over(&mut spans, PaintedRange::new(from, to, paint));
         }
     }
     for range in damaged {
@@ -235,7 +239,7 @@ impl RowGeometry {
     /// nearest end, so that every loss is visible.
     pub fn x_and_width(&self, span: &PaintedRange) -> (f64, f64) {
         let least = match span.paint {
-            Paint::Loss(_) | Paint::Rebuilt => MIN_LOSS_WIDTH,
+            Paint::Loss(_) | Paint::Filler | Paint::Rebuilt => MIN_LOSS_WIDTH,
             _ => 0.0,
         };
         let (x, width) = self.scale.pixel_extent(span.from, span.to, least);

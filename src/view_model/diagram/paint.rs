@@ -3,6 +3,8 @@
 use super::svg::{Element, VerticalExtent, path, rect};
 use crate::contents::loss_map::LossClass;
 use crate::language::keys;
+use crate::model::Outcome;
+use crate::model::replay::map::StoreStateAtStep;
 use crate::view_model::Tone;
 
 /// The fill of a range in a diagram, which shows what recovery does with the range.
@@ -13,17 +15,19 @@ pub enum Paint {
     Skipped,
     /// Recovery has not reached the range at the step that is shown.
     NotReached,
-    /// The entries of a queue or an index that were already on disk.
+    /// The entries of a queue or an index that were already on disk, or a log before its recovery.
     Entries,
     Rebuilt,
     Loss(LossClass),
+    /// A repair has written fillers over destroyed messages.
+    Filler,
     Unused,
     /// The file was not provided.
     Unknown,
 }
 
 impl Paint {
-    pub const ALL: [Self; 11] = [
+    pub const ALL: [Self; 12] = [
         Self::Verified,
         Self::Skipped,
         Self::NotReached,
@@ -33,6 +37,7 @@ impl Paint {
         Self::Loss(LossClass::Destroyed),
         Self::Loss(LossClass::Unreachable),
         Self::Loss(LossClass::Undelivered),
+        Self::Filler,
         Self::Unused,
         Self::Unknown,
     ];
@@ -61,6 +66,7 @@ impl Paint {
             Self::Loss(LossClass::Destroyed) => "destroyed",
             Self::Loss(LossClass::Unreachable) => "unreachable",
             Self::Loss(LossClass::Undelivered) => "undelivered",
+            Self::Filler => "filler",
             Self::Unused => "blank",
             Self::Unknown => "unknown",
         }
@@ -78,6 +84,7 @@ impl Paint {
             Self::Loss(LossClass::Destroyed) => keys::LEGEND_DESTROYED,
             Self::Loss(LossClass::Unreachable) => keys::LOSS_UNREACHABLE,
             Self::Loss(LossClass::Undelivered) => keys::LOSS_UNDELIVERED,
+            Self::Filler => keys::LEGEND_FILLER,
             Self::Unused => keys::LEGEND_BLANK,
             Self::Unknown => keys::LEGEND_UNKNOWN,
         }
@@ -92,6 +99,24 @@ impl Paint {
     /// Returns true if this fill marks lost messages.
     pub(super) fn is_loss(self) -> bool {
         matches!(self, Self::Loss(_))
+    }
+
+    /// Returns true if this fill marks destroyed messages, which are drawn however narrow they are.
+    pub(super) fn marks_damage(self) -> bool {
+        matches!(self, Self::Loss(LossClass::Destroyed) | Self::Filler)
+    }
+
+    /// Returns the fill for a part of the log that recovery has not read. Until its scan begins,
+    /// it is simply on disk.
+    pub(super) fn of_unread(outcome: &Outcome, state: &StoreStateAtStep) -> Self {
+        if outcome.end.is_loaded()
+            && !state.is_over
+            && state.log.within(0, i64::MAX).next().is_none()
+        {
+            Self::Entries
+        } else {
+            Self::NotReached
+        }
     }
 
     /// Returns true if text would be hard to read on this fill.
@@ -138,9 +163,11 @@ impl Paint {
         const CROSS: &str = "M3 0V6M0 3H6";
         const DASH: &str = "M2 3h2";
         match self {
-            Self::Verified | Self::Entries | Self::Unused | Self::Loss(LossClass::Destroyed) => {
-                None
-            }
+            Self::Verified
+            | Self::Entries
+            | Self::Filler
+            | Self::Unused
+            | Self::Loss(LossClass::Destroyed) => None,
             Self::Skipped => Some((VERTICAL, -45)),
             Self::NotReached => Some((DASH, 0)),
             Self::Rebuilt | Self::Loss(LossClass::Undelivered) => Some((HORIZONTAL, 0)),

@@ -156,7 +156,7 @@ impl<'p> PartitionLog<'p> {
         let rest = if self.is_loaded(state) {
             Paint::Skipped
         } else {
-            Paint::NotReached
+            Paint::of_unread(self.input.outcome, state)
         };
         let tail = if segment.is_shortened(state) {
             TRUNCATED
@@ -195,10 +195,12 @@ impl<'p> PartitionLog<'p> {
                 );
             }
         }
+        let missing = self.missing_records().filter(|_| ranges.is_empty());
         let torn_tail = self.torn_tail().filter(|_| is_final);
         for range in damage::painted(&self.input, self.name)
             .into_iter()
             .chain(torn_tail)
+            .chain(missing)
         {
             paint_over(&mut ranges, range);
         }
@@ -207,6 +209,13 @@ impl<'p> PartitionLog<'p> {
             push_or_extend(&mut joined, range);
         }
         joined
+    }
+
+    /// Returns the offsets between the end of the log and what its checkpoints have stored.
+    fn missing_records(&self) -> Option<PaintedRange> {
+        let (fate, end) = self.fate.zip(self.log_end_offset())?;
+        let stored = fate.high_watermark.before.max(fate.recovery_point.before)?;
+        (end < stored).then(|| PaintedRange::new(end, stored, DESTROYED))
     }
 
     /// Returns a range of one offset for torn bytes at the end that hold no known record.

@@ -275,7 +275,7 @@ impl<'d> DiagramRow<'d> {
         let labelled = merge_touching_losses(ranges, track)
             .into_iter()
             .map(|(class, range)| {
-                let paint = Paint::Loss(class);
+                let paint = super::damage::paint_of_loss(input, class, (range.from, range.to));
                 (
                     PaintedRange::new(range.from, range.to, paint),
                     input.state_name(paint).to_owned(),

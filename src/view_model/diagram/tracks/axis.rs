@@ -6,6 +6,7 @@ use crate::model::Location;
 use crate::view_model::common::scale::window_around;
 use crate::view_model::diagram::DiagramInput;
 use crate::view_model::diagram::partition_log::PartitionLog;
+use crate::view_model::diagram::pin::Pin;
 use crate::view_model::layout::timeline::{interpolate, location_at, process_offset};
 
 /// About this many messages are on each side of an offset that the user has gone to.
@@ -16,6 +17,14 @@ pub fn most_affected_log<'d>(input: &DiagramInput<'d>) -> &'d str {
     let first = input.data.members().next();
     let partition = first.filter(|_| input.outcome.broker.has_partitions());
     partition.map_or("", |member| &member.name)
+}
+
+/// Returns the log that the tracks open on. If no partition loses a record, that is the log of the
+/// first problem that has one.
+pub fn first_log<'d>(input: &DiagramInput<'d>, pins: &'d [Pin]) -> &'d str {
+    let loses = input.data.members().next().is_some_and(|it| it.lost > 0);
+    let of_problem = pins.iter().find_map(|pin| pin.log(input));
+    (of_problem.filter(|_| !loses)).unwrap_or_else(|| most_affected_log(input))
 }
 
 /// Returns true if the store has a partition with this name.

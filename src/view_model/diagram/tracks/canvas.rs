@@ -100,6 +100,7 @@ impl<'c> Canvas<'c> {
             is_final: options.is_final,
             rows: Vec::new(),
             scanned: Vec::new(),
+            filled: input.data.losses.filled.clone(),
             overview: None,
             boxes: Vec::new(),
         };
@@ -311,7 +312,9 @@ impl<'c> Canvas<'c> {
         problems::draw_above_log(self);
         let row = self.next_row(0.0, 38.0);
         let name = self.input.phrase(keys::MAP_LOG, &facts! {});
-        let destroyed = ranges.iter().filter(|(range, _)| range.paint == DESTROYED);
+        let destroyed = ranges
+            .iter()
+            .filter(|(range, _)| range.paint.marks_damage());
         let destroyed = Vec::from_iter(destroyed.cloned());
         let mut log = group("log", [row_name(&name, row.left, row.band)])
             .with_children(self.draw_track(name, &row, Subject::Log, ranges));
@@ -529,7 +532,7 @@ fn label_extent(row: &RowGeometry, offset: i64, label: &str) -> (f64, f64) {
 /// Draws ranges in their order, but damage last because it is widened. A bar that adds less than a
 /// pixel to the previous one of its fill is left out.
 pub(super) fn bars(row: &RowGeometry, ranges: impl Iterator<Item = PaintedRange>) -> Vec<Element> {
-    let (damaged, mut all): (Vec<_>, Vec<_>) = ranges.partition(|range| range.paint == DESTROYED);
+    let (damaged, mut all): (Vec<_>, Vec<_>) = ranges.partition(|range| range.paint.marks_damage());
     all.extend(damaged);
     all.dedup_by(|next, last| {
         let joins = next.paint == last.paint

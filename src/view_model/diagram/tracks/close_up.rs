@@ -23,9 +23,11 @@ fn focus(canvas: &Canvas<'_>, log_end: Option<i64>) -> Option<(LogPoint, &'stati
     if canvas.is_compact() {
         return None;
     }
-    let mut damage = input.data.losses.damage_in(options.log);
-    match damage.find(|range| options.window.is_none() || scale.overlaps(range.from, range.to)) {
-        Some(range) => Some((LogPoint::Offset(range.from), keys::TRACKS_AT_DAMAGE)),
+    let losses = &input.data.losses;
+    let damage = losses.damage_in(options.log).map(|it| (it.from, it.to));
+    let mut ranges = losses.filled.iter().copied().chain(damage);
+    match ranges.find(|(from, to)| options.window.is_none() || scale.overlaps(*from, *to)) {
+        Some((from, _)) => Some((LogPoint::Offset(from), keys::TRACKS_AT_DAMAGE)),
         None => log_end
             .filter(|end| scale.contains(*end))
             .map(|end| (LogPoint::Offset(end), keys::TRACKS_AT_END)),

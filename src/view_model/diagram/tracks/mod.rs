@@ -97,6 +97,8 @@ pub struct Tracks {
     rows: Vec<Track>,
     /// What recovery has done to the log, without the losses.
     scanned: Vec<PaintedRange>,
+    /// The offsets that have fillers.
+    filled: Vec<(i64, i64)>,
     overview: Option<RowGeometry>,
     /// The boxes of the close-up, each with its x coordinates and its bytes.
     boxes: Vec<(VerticalExtent, std::ops::Range<f64>, Location)>,

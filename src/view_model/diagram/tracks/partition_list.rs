@@ -28,7 +28,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) {
         .filter
         .and_then(|filter| input.data.filtered(&input, filter));
     let capacity = row_capacity(&options, 0.9);
-    let ranked = canvas.is_summary.then(|| faulty_first(canvas));
+    let ranked = filtered.is_none().then(|| faulty_first(canvas));
     let rows = match &ranked {
         Some([user, internal]) => DiagramRow::folding(user, internal, options.expanded, capacity),
         None => DiagramRow::rows_of(input.data, filtered.as_deref(), options.expanded, capacity),
@@ -77,8 +77,11 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) {
 /// healthy one, even if it loses no known record.
 fn faulty_first(canvas: &Canvas<'_>) -> [Vec<TopicOrPartition>; 2] {
     let data = canvas.input.data;
-    let is_faulty =
-        |member: &TopicOrPartition| problems::faults_in(canvas, &member.name).next().is_some();
+    let first = super::axis::first_log(&canvas.input, canvas.pins.all);
+    let is_faulty = |member: &TopicOrPartition| {
+        problems::faults_in(canvas, &member.name).next().is_some()
+            || member.name == first && !canvas.pins.all.is_empty()
+    };
     let (faulty, internal): (Vec<_>, _) = data.internal.iter().cloned().partition(is_faulty);
     let mut user: Vec<_> = data.user.iter().cloned().chain(faulty).collect();
     user.order_by_cached_key(|member| member.lost == 0 && !is_faulty(member));

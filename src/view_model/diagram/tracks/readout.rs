@@ -36,6 +36,7 @@ pub struct Readout {
 /// Returns the fill of a record in the log's own row.
 pub(super) fn paint_in_log(tracks: &Tracks, record: &LogRecord) -> Paint {
     match record.loss {
+        _ if tracks.is_filler(record) => Paint::Filler,
         Some(class) if tracks.is_final || !record.is_intact => Paint::Loss(class),
         _ => {
             let index = tracks
@@ -68,8 +69,8 @@ pub(super) fn paint_in_row(
             let member = members
                 .iter()
                 .find(|member| member.name == *topic || member.name == queue)?;
-            if let Some(class) = record.loss.filter(|_| tracks.is_final) {
-                return Some(Paint::Loss(class));
+            if tracks.is_final && record.loss.is_some() {
+                return Some(paint_in_log(tracks, record));
             }
             let is_own = |lane: &usize| {
                 state
@@ -127,6 +128,10 @@ pub(super) fn describe_damage(input: &DiagramInput<'_>, tracks: &Tracks, offset:
 }
 
 impl Tracks {
+    fn is_filler(&self, record: &LogRecord) -> bool {
+        (self.filled.iter()).any(|(from, to)| (*from..*to).contains(&record.from))
+    }
+
     /// Returns the offsets whose records [`Self::describe`] needs for an x coordinate.
     pub fn slice_at(&self, x: f64) -> LogSlice {
         LogSlice {

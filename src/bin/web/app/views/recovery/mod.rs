@@ -94,11 +94,15 @@ fn StoreRecovery(view: &ViewProps) -> Html {
     };
     let has_warnings = findings.others.iter().any(|it| it.class.is_serious());
     let has_steps = of_cluster.is_some() || summary.map_or(!is_edited, calls_for_action);
+    // An empty store may be the incident, and a note says what to check.
+    let is_empty = view.loaded.outcome.ledger.total.bytes == 0;
     let around = Surroundings {
         header: html! { <>{ headline }{ assumptions::render_assumptions(view, summary) }</> },
         check: shows_check.then(|| check::render_check(view, summary, &check)),
         what_to_do,
-        has_something_to_do: has_steps || has_warnings && !is_edited || selected.is_some(),
+        has_something_to_do: has_steps
+            || (has_warnings || is_empty) && !is_edited
+            || selected.is_some(),
         footer: html! {
             <>
                 if !shows_check { { check::render_reminder(view, &check, selected.is_some()) } }

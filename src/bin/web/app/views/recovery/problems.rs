@@ -7,7 +7,8 @@ use storescope::view_model::Tone;
 use storescope::view_model::summary::{CostLabels, ListedCause};
 use yew::prelude::*;
 
-/// A longer list is folded after this many problems, so that the first step stays in view.
+/// A longer list is folded after this many problems, so that the first step stays in view. The
+/// serious ones are shown before any other.
 const FIRST_PROBLEMS: usize = 3;
 
 #[derive(PartialEq, Properties)]
@@ -37,8 +38,13 @@ pub fn Problems(props: &ProblemsProps) -> Html {
     let text = |key| props.language.text(key);
     let more = props.causes.len().saturating_sub(FIRST_PROBLEMS);
     let is_folded = more > 0 && !*is_unfolded;
+    let (serious, others): (Vec<_>, _) = (1..)
+        .zip(&props.causes)
+        .partition(|(_, it)| it.costs.tone == Tone::Lost);
+    let first = serious.into_iter().chain(others).take(FIRST_PROBLEMS);
+    let first: Vec<_> = first.map(|(number, _)| number).collect();
     let is_listed =
-        |number| !is_folded || number <= FIRST_PROBLEMS || props.selected == Some(number);
+        |number| !is_folded || first.contains(&number) || props.selected == Some(number);
     let rows = (1..).zip(&props.causes);
     let rows = rows.filter(|(number, _)| is_listed(*number));
     let toggle = move |_| is_unfolded.set(!*is_unfolded);

@@ -336,7 +336,8 @@ impl TimelineView {
         let props = &ctx.props().view;
         let ViewProps { loaded, route, .. } = props;
         let outcome = &loaded.outcome;
-        let previous = std::mem::replace(&mut self.viewport, Viewport::of(props));
+        let previous =
+            std::mem::replace(&mut self.viewport, Viewport::of(props, ctx.props().pins()));
         let subject = &self.viewport.story_log;
         if self.chapters.is_empty() || previous.story_log != *subject {
             self.chapters = chapters(outcome, &loaded.replay.last, subject, loaded.deciding_step);

@@ -2,6 +2,7 @@
 
 use super::{TimelineView, row_filter};
 use crate::app::views::ViewProps;
+use crate::app::views::recovery::verdict::summary_with_recommendation;
 use crate::app::views::widgets::tracks::TrackEvent;
 use storescope::report::Figure;
 use storescope::view_model::common::scale::{pan_window, window_around, zoom_window};
@@ -14,6 +15,8 @@ use storescope::view_model::navigation::route::{Navigation, Route, View};
 /// A log is named by its partition's folder, and a commit log by the empty string.
 #[derive(Default)]
 pub struct Viewport {
+    /// The log that is shown while the route names none.
+    first_log: String,
     /// The log that the story tells in detail.
     pub story_log: String,
     /// The log on the tracks. It is another one while the selected step loads another partition.
@@ -31,13 +34,18 @@ fn axis_input(props: &ViewProps) -> DiagramInput<'_> {
 }
 
 impl Viewport {
-    pub fn of(props: &ViewProps) -> Self {
+    pub fn of(props: &ViewProps, pins: &[Pin]) -> Self {
+        Self::with_first_log(props, axis::first_log(&axis_input(props), pins))
+    }
+
+    fn with_first_log(props: &ViewProps, first_log: &str) -> Self {
         let (route, input) = (&props.route, axis_input(props));
         let named = route
             .partition
             .as_deref()
             .filter(|name| axis::has_partition(&input, name));
         let story_log = named.unwrap_or_else(|| match route.zoom.or(route.range) {
+            None if route.place.is_none() => first_log,
             None => axis::log_of(&input, route.place.as_ref()),
             bytes => axis::log_of_bytes(&input, bytes),
         });
@@ -56,6 +64,7 @@ impl Viewport {
             None => axis::offsets_of_bytes(&input, log, range?),
         };
         Self {
+            first_log: first_log.to_owned(),
             story_log: story_log.to_owned(),
             log: log.to_owned(),
             window: offsets(route.zoom),
@@ -123,7 +132,10 @@ impl Viewport {
             route,
             ..props.clone()
         };
-        let (target, input) = (Self::of(props), axis_input(props));
+        let (target, input) = (
+            Self::with_first_log(props, &self.first_log),
+            axis_input(props),
+        );
         let around = |offset| axis::window_of_messages(&input, &target.log, offset);
         let windows: Vec<_> = target.landmarks(props).into_iter().map(around).collect();
         let current = windows
@@ -159,7 +171,8 @@ impl Viewport {
 
 /// Returns what the tracks show for the current route, for a report.
 pub fn shown_figure(props: &ViewProps) -> Figure {
-    let Viewport { log, window, .. } = Viewport::of(props);
+    let pins = summary_with_recommendation(props).map_or_else(Vec::new, |summary| summary.pins);
+    let Viewport { log, window, .. } = Viewport::of(props, &pins);
     let partitions = &props.loaded.outcome.partitions;
     Figure {
         partition: partitions.iter().position(|fate| fate.name == log),
