@@ -1,7 +1,7 @@
 //! Says what some problems lead to as it is, and after the steps. That includes the harms that
 //! their findings state, but that no simulation counts.
 
-use super::{Diagnosis, Headline, Problem, WaitReason};
+use super::{Assumption, Diagnosis, Headline, Problem, WaitReason};
 use crate::collections::{SortedMap, SortedSet};
 use crate::model::effect::{ClaimSubject, Cure, Effect, When};
 use crate::model::harm::{Harm, HarmClass};
@@ -62,9 +62,10 @@ impl Diagnosis {
     /// Returns what `problems` lead to as it is, and after the steps.
     pub(crate) fn consequences(&self, problems: &[&Problem]) -> [Consequence; 2] {
         let [now, after] = total_costs(problems);
+        let has_no_copy = (self.questions().iter()).any(|it| it.assumption == Assumption::NoCopy);
         let remedies = || {
             let all = problems.iter().flat_map(|problem| &problem.remedies);
-            all.filter(|remedy| **remedy != Remedy::DoWithout)
+            all.filter(|it| **it != Remedy::DoWithout && !(has_no_copy && it.needs_copy()))
         };
         if remedies().any(|remedy| *remedy == Remedy::Export) {
             return [Consequence::Overwritten, Consequence::Exported];
@@ -272,11 +273,15 @@ fn after_step_by_hand(finding: &Finding, as_it_is: &Consequence) -> Consequence 
     // The step for an obstacle also removes the failure that it causes.
     let has_worse_harm = matches!(as_it_is, Consequence::Harms { harms, .. }
         if harms.keys().any(|other| (Harm::Unserved..harm).contains(other)));
+    let only_repeats = matches!(as_it_is, Consequence::Harms { harms, .. }
+        if harms.keys().all(|other| *other == Harm::Redelivery));
     match cure {
         Cure::Restore | Cure::RestoreLog | Cure::RepairOrRestore => Consequence::DependsOnRestore,
         Cure::Nothing if lacks_files => Consequence::DependsOnRestore,
         // The steps for these only prepare the applications.
-        _ if matches!(harm, Harm::Redelivery | Harm::LostInternal) => as_it_is.clone(),
+        _ if only_repeats || matches!(harm, Harm::Redelivery | Harm::LostInternal) => {
+            as_it_is.clone()
+        }
         _ if when == When::Past || has_worse_harm => Consequence::DependsOnStep,
         Cure::Precaution
         | Cure::AfterStartup

@@ -201,7 +201,14 @@ impl Grounds<'_> {
             }
             Some((harm, amount)) => WaitReason::Harm(*harm, *amount),
             None => {
-                findings.extend(stated.iter().map(|(finding, _)| *finding));
+                // The headline goes on to say what the repair does, so it must name that harm.
+                let needs_copy =
+                    |it: &Finding| AdvisedAction::for_finding(it) == Some(AdvisedAction::Restore);
+                let mut named: Vec<_> = stated.iter().map(|(finding, _)| *finding).collect();
+                if self.action == AdvisedAction::Repair && worst == HarmClass::Minor {
+                    named.retain(|it| !needs_copy(it));
+                }
+                findings.extend(named);
                 self.reason_without_count(stated.first().map(|(_, harm)| *harm))
             }
         };

@@ -23,6 +23,8 @@ pub(crate) struct Question {
 pub(crate) enum Assumption {
     /// This node has crashed, but its replicas have not.
     OtherNodesRun,
+    /// This node will lead whatever its replicas have, and its host has kept every write.
+    HostStayedUp,
     /// The files show replicas, and one of them still exists.
     HasReplica,
     /// The node has the role that the basis states.
@@ -63,9 +65,15 @@ impl Grounds<'_> {
         let is_about_copies = is_asked(Assumption::HasReplica)
             || !basis.has_replicas() && questions.iter().any(Question::is_about_backup);
         let compares = role.is_decisive && role.id != node_roles::REPLICATED;
+        let of_crash = match role.id.as_str() {
+            node_roles::COPIES | node_roles::SYNC_MASTER | node_roles::PARTLY_IN_SYNC => {
+                Assumption::HostStayedUp
+            }
+            _ => Assumption::OtherNodesRun,
+        };
         let premises = [
             (
-                Assumption::OtherNodesRun,
+                of_crash,
                 self.advised_plan().is_some() && self.needs_comparison() && !compares,
             ),
             (Assumption::Role, role.is_decisive && !is_about_copies),

@@ -46,6 +46,15 @@ impl AdvisedStep {
         remedies.iter().filter_map(Remedy::finding)
     }
 
+    /// Like [`Self::findings`], for a step that needs a running broker.
+    pub(crate) fn findings_after_startup(&self) -> impl Iterator<Item = &Finding> {
+        let remedies = match &self.kind {
+            StepKind::AfterStartup(remedies) => remedies.as_slice(),
+            _ => &[],
+        };
+        remedies.iter().filter_map(Remedy::finding)
+    }
+
     pub(crate) fn lists_losses(&self) -> bool {
         matches!(&self.kind, StepKind::Apply(remedies) if remedies.contains(&Remedy::ListLosses))
     }
@@ -71,12 +80,14 @@ pub(crate) enum StepKind {
     CheckSpace,
     /// Export this many intact messages that stay lost, before the startup destroys them.
     ExportIntact(u64),
+    /// Keep groups that have lost their committed offsets from skipping their backlog.
+    ChooseFirstOffsets,
     /// Keep everything that would expire because time has passed.
     KeepExpired(Vec<Remedy>),
     Start,
     /// Remedies of one kind that need a running broker.
     AfterStartup(Vec<Remedy>),
-    /// Send the messages again that an earlier startup truncated.
+    /// Send the exported messages again.
     Resend,
 }
 
@@ -275,16 +286,41 @@ impl Grounds<'_> {
         let intact = self.intact_messages_that_stay_lost();
         let export = (intact > 0 && !lists.is_empty() && self.exportable_messages().is_none())
             .then(|| follow_up(&lists, StepKind::ExportIntact(intact)));
+        let resend = export
+            .is_some()
+            .then(|| follow_up(&lists, StepKind::Resend));
         steps.extend(lists.into_iter().chain(export).chain(repairs));
         steps.extend(self.steps_in(Phase::Settings));
-        steps.extend(self.steps_in(Phase::Precaution));
+        let mut precautions = self.steps_in(Phase::Precaution);
+        // The one export has the timed messages that were passed too.
+        let is_exported =
+            |it: &Finding| resend.is_some() && it.is(FindingRole::MissesDeliveredCopy);
+        precautions.retain(|step| !step.findings().any(is_exported));
+        steps.extend(
+            precautions
+                .into_iter()
+                .chain(self.choice_of_first_offsets()),
+        );
         let expiring = self.remedies_by_kind(Phase::Downtime).concat();
         steps.extend((!expiring.is_empty()).then(|| self.step(expiring, StepKind::KeepExpired)));
         steps.push(follow_up(&[], StepKind::Start));
         let mut later = self.remedies_by_kind(Phase::AfterStartup);
         later.extend(self.remedy_after_rebuild().map(|remedy| vec![remedy]));
         steps.extend((later.into_iter()).map(|kind| self.step(kind, StepKind::AfterStartup)));
+        steps.extend(resend);
         steps
+    }
+
+    /// Without a copy of the committed offsets, the consumers' own settings decide what they skip.
+    fn choice_of_first_offsets(&self) -> Option<AdvisedStep> {
+        let problems = self.indexes_where(|problem| {
+            let finding = problem.finding_with_role(FindingRole::LacksCommittedOffsets);
+            problem.is_cause() && finding.is_some_and(Finding::is_serious)
+        });
+        (!problems.is_empty()).then_some(AdvisedStep {
+            kind: StepKind::ChooseFirstOffsets,
+            problems,
+        })
     }
 
     /// On a full disk, Kafka's recovery of a torn segment can lose every topic. Only an option, or

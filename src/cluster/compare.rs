@@ -133,6 +133,7 @@ pub(super) fn comparison_of(survey: &Survey) -> Result<ReplicaComparison, Explan
         absent_voters: absent_majority(survey),
         absent_nodes: survey.absent_nodes.iter().cloned().collect(),
         unnamed_absent_nodes: survey.unnamed_absent_nodes,
+        is_membership_unknown: survey.is_membership_unknown(),
         same_nodes,
         is_wiped_minority,
         gone: gone::assess(survey)?,

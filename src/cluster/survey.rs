@@ -176,6 +176,14 @@ impl Survey {
         survey
     }
 
+    /// ZooKeeper has the assignments, and a replication factor does not count the brokers. Of
+    /// RocketMQ's groups, only DLedger lists its members.
+    pub fn is_membership_unknown(&self) -> bool {
+        let mut nodes = self.nodes.iter();
+        self.assignments.is_empty()
+            && nodes.all(|node| node.has_partitions || node.membership.node_count == 0)
+    }
+
     fn add_log(&mut self, name: &str, copies: Vec<Replica>, assignment: Option<&Assignment>) {
         let is_absent = |id: &&String| {
             !self.gone.contains(*id) && self.nodes.iter().all(|node| node.id.as_ref() != Some(id))

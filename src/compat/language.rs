@@ -29,6 +29,7 @@ pub(crate) mod sentence {
 
 /// These keys were renamed. A text that has no successor is in `texts/compat/retired.toml`.
 pub(crate) mod keys {
+    pub use crate::language::keys::FIX_RESEND as NEXT_DELAY_OFFSET_SKIPPED;
     pub use crate::language::keys::{
         STATEMENT_CLEAN_UP_OLD as PROBLEM_CLEAN_UP_OLD,
         STATEMENT_HAZARD_TIMER_DANGLING as PROBLEM_HAZARD_TIMER_DANGLING,

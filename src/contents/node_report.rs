@@ -47,6 +47,9 @@ pub struct NodeProblem {
     /// True if starting the node as it is loses messages or stops a service.
     #[serde(default)]
     pub is_serious: bool,
+    /// True if a part of the node was not given, or is not simulated.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub limits_result: bool,
     /// Keeps problems apart, and in order, whose sentences become equal when they are redacted.
     #[serde(skip)]
     pub(crate) rank: usize,

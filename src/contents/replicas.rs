@@ -44,6 +44,9 @@ pub struct ReplicaComparison {
     /// The number of further nodes that the settings imply.
     #[serde(default)]
     pub unnamed_absent_nodes: usize,
+    /// True if no file says how many nodes there are, so that one may have been forgotten.
+    #[serde(default)]
+    pub is_membership_unknown: bool,
     /// The inputs that are one node, or claim to be.
     #[serde(default)]
     pub same_nodes: Vec<SameNode>,

@@ -70,8 +70,9 @@ kinds! {
     JointCommand = "command.joint",
     /// What one finding adds to its `JointCommand`.
     CommandPart = "command.part",
-    /// The options of the `storescope export` that precedes the `Command`.
-    ExportOptions = "command.export",
+    /// A command of storescope with its options, which precedes the `Command`. It gets the
+    /// finding's value `filter` as `--filter`.
+    OwnCommand = "command.own",
     /// How to obtain a complete result.
     Fix = "fix",
     /// The short form of a plan's condition.

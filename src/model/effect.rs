@@ -133,6 +133,8 @@ pub enum FindingRole {
     FollowsLoss,
     /// The broker's stored progress has passed messages that it never delivered.
     PassedMessages,
+    /// Groups have no committed offsets left.
+    LacksCommittedOffsets,
     /// The timer never delivers some messages.
     SkipsTimers,
     /// A check for destroyed data could not be completed.

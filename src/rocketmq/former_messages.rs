@@ -182,9 +182,19 @@ impl<'s> FormerMessages<'s> {
             .filter(|(_, (_, last_ms))| self.history.rules_out_deletion_after(*last_ms));
         let (first, _) = queues.clone().next()?;
         let messages = queues.clone().map(|(_, (count, _))| *count);
+        // A filter names only one queue, so for several it selects everything before the restart.
+        let restarts = queues
+            .clone()
+            .filter_map(|(queue, _)| self.restarts.get(&queue.topic));
+        let before = format!("at:..{}", restarts.max()?.saturating_sub(1));
+        let filter = match queues.clone().count() {
+            1 => format!("topic:{} queue:{} {before}", first.topic, first.id),
+            _ => before,
+        };
         let facts = facts! {
             queue = Fact::queue(first.label()),
             queues = queues.count(),
+            filter = Fact::text(filter),
             messages = messages.fold(0, u64::saturating_add),
         };
         let place = Some(Location::whole(&first.folder(), 0));

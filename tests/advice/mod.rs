@@ -44,4 +44,6 @@ mod roles;
 mod selected_files;
 #[cfg(unix)]
 mod startup_obstacles;
+#[cfg(unix)]
+mod unseen_losses;
 mod without_facts;

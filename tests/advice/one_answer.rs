@@ -51,12 +51,17 @@ fn records_in_remote_storage_are_not_promised_for_export() {
 #[test]
 fn a_repair_is_not_given_for_a_file_that_it_leaves_damaged() {
     let store = only_copy("rocketmq-page-and-empty-files");
-    assert_says(
-        &store,
-        &[
-            "3. config/consumerOffset.json",
-            "Repair the store (causes 1, 2)",
-        ],
+    assert_says(&store, &["3. config/consumerOffset.json"]);
+    let answer = json(&store, "recover");
+    let mut steps = answer["advice"]["steps"].as_array().unwrap().iter();
+    let repair = steps.find(|step| step["sentence"].as_str().unwrap().starts_with("Repair"));
+    let problems = repair.unwrap()["problems"].as_array().unwrap().iter();
+    let causes = problems.map(|index| &answer["problems"][index.as_u64().unwrap() as usize]);
+    let causes: Vec<_> = causes.map(|it| it["sentence"].as_str().unwrap()).collect();
+    assert!(causes[0].starts_with("commitlog/"), "{causes:?}");
+    assert!(
+        causes.iter().all(|it| !it.starts_with("config/")),
+        "{causes:?}"
     );
 }
 
@@ -86,7 +91,7 @@ fn the_headline_names_a_repair_that_precedes_the_start() {
     let text = screen(&site("rocketmq-groups-past-the-end"));
     assert!(
         text.starts_with("Do not start the broker yet: at least 483 messages are missing")
-            && text.contains("A repair prevents further harm"),
+            && text.contains("A repair cannot bring them back, but prevents further harm"),
         "{text}"
     );
 }
@@ -155,5 +160,31 @@ fn a_loss_that_the_repair_only_reduces_is_not_called_avoided() {
     assert!(
         text.contains("| 22 internal records lost | 1 internal record lost |"),
         "{text}"
+    );
+}
+
+/// Nine days are more than the timer wheel covers.
+#[test]
+fn timed_messages_that_the_downtime_loses_are_attributed_to_it() {
+    let at = |time| screen(&incident("rocketmq-5.3.3-killed").with(&format!("--at {time}")));
+    let text = at("2027-01-04T01:00Z");
+    assert!(text.contains("down too long for 365 of them"), "{text}");
+    assert!(!at("2026-12-25T23:30Z").contains("down too long"));
+}
+
+#[test]
+fn the_repair_step_says_what_it_changes() {
+    assert_says(
+        &incident("rocketmq-timermetrics-torn-stops-start"),
+        &["Repair the store. This deletes config/timermetrics.bak."],
+    );
+}
+
+#[test]
+fn the_retention_step_names_the_partitions_that_the_setting_does_not_keep() {
+    let later = site("kafka-healthy-streams").with("--at 2027-01-04T01:00Z");
+    assert_says(
+        &later,
+        &["Also copy the 4 partitions whose retention is set elsewhere"],
     );
 }

@@ -3,7 +3,7 @@
 use crate::support::faults::{self, Change, Fault};
 use crate::support::incidents::{incident, json, operation};
 use crate::support::scratch::{Scratch, json_lines};
-use crate::support::steps::{run_printed, screen, stated_losses};
+use crate::support::steps::{commands, run_in_shell, run_printed, screen, stated_losses};
 use std::fs;
 
 fn damaged() -> Scratch {
@@ -84,4 +84,34 @@ fn a_timed_message_with_a_destroyed_copy_is_sent_again_once() {
     // Without the index, nothing proves that they were delivered.
     fs::remove_dir_all(store.store.join("index")).unwrap();
     assert!(screen(&store).contains("storescope export"));
+}
+
+#[test]
+fn an_export_is_sent_after_the_startup() {
+    let text = screen(&operation("rocketmq-delayed-copies-lost", ""));
+    let (before, after) = text.split_once("Start the broker.").unwrap();
+    assert!(before.contains("storescope export "), "{text}");
+    assert_eq!(after.matches("Send the exported").count(), 1, "{text}");
+}
+
+/// Consumers would receive each of these seven messages twice.
+#[test]
+fn delayed_messages_that_the_repair_saves_are_not_sent_again() {
+    let text = screen(&incident("rocketmq-delay-offset-beyond-its-queue"));
+    assert!(text.contains("A repair saves them all"), "{text}");
+    assert!(!text.contains("export"), "{text}");
+}
+
+#[test]
+fn the_printed_export_has_the_messages_that_a_restarted_queue_no_longer_lists() {
+    let store = Scratch::unpack("advice/claims/rocketmq-4.9.7-queue-restarted")
+        .with("--at 2026-12-29T11:00Z");
+    let answer = json(&store, "recover");
+    let printed = commands(&answer);
+    let export = printed
+        .iter()
+        .find(|it| it.starts_with("storescope export "));
+    run_in_shell(export.unwrap(), store.folder.path());
+    let exported = fs::read_to_string(store.folder.path().join("earlier.jsonl")).unwrap();
+    assert_eq!(exported.lines().count(), 16);
 }

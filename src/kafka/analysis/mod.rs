@@ -270,7 +270,8 @@ impl LoadAnalysis {
         if has_started {
             findings.extend(stray::earlier_stray_partitions_finding(&self.loaded));
             let lost_epochs = tiered::find_lost_epochs(broker.store, &self.loaded);
-            let lost_epochs = value_or_end_unreadable(lost_epochs, &mut self.end);
+            let (lost_epochs, doubt) = value_or_end_unreadable(lost_epochs, &mut self.end);
+            findings.extend(doubt);
             findings.extend(lost_epochs.iter().map(|lost| lost.finding.clone()));
             self.loaded.lost_epochs = lost_epochs;
         }

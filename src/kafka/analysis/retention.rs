@@ -90,13 +90,17 @@ pub(crate) fn predict_retention_deletions(
     let idle_ms = (last_write_timestamp(&mut broker, partitions.clone(), i64::MAX))
         .max(loaded.last_metadata_ms)
         .map(|last_write| now_ms.saturating_sub(last_write));
-    let mut totals = RetentionDeletionTotals::default();
+    let (mut totals, mut with_own_retention) = (RetentionDeletionTotals::default(), Vec::new());
     for partition in partitions {
         let retention = loaded.settings.retention(&partition.name.topic);
         let expired = expired_segments(&mut broker, partition, retention, now_ms);
         let is_emptied_by_idling =
             exceeds_retention_time(idle_ms, retention) && loses_all_records(partition, &expired);
+        let counted = totals.partitions;
         totals.add_partition(&mut broker, partition, &expired, is_emptied_by_idling);
+        if totals.partitions > counted && retention.is_ms_overridden {
+            with_own_retention.push(&partition.dir);
+        }
         for segment in expired {
             forecast
                 .files
@@ -109,6 +113,12 @@ pub(crate) fn predict_retention_deletions(
                 .facts
                 .extend(facts! { instead = Fact::word(format!("{key}={value}")) });
         }
+        finding.facts.extend(match with_own_retention.as_slice() {
+            [first, ..] => facts! { own = with_own_retention.len(), own_path = *first },
+            // Only the metadata log has the topics' settings.
+            [] if loaded.last_metadata_ms.is_some() => facts! {},
+            [] => facts! { caveat = Fact::word("retention.topics-unknown") },
+        });
         let empties_partition = totals.first_emptied.is_some();
         forecast.add_finding(finding, empties_partition);
     }

@@ -82,11 +82,11 @@ pub(crate) struct LostEpochs {
 
 /// Finds each tiered partition whose `leader-epoch-checkpoint` lacks the epochs of remote
 /// records. The file may be empty, or an earlier startup may have refilled it from the local
-/// segments.
+/// segments. Also returns a note about the first partition for which the files leave that open.
 pub(crate) fn find_lost_epochs(
     store: &Store,
     loaded: &LoadedBroker,
-) -> Result<Vec<LostEpochs>, ReadError> {
+) -> Result<(Vec<LostEpochs>, Option<Finding>), ReadError> {
     let mut affected = Vec::new();
     for (log, start) in partly_remote(loaded) {
         let path = log.dir.join(layout::LEADER_EPOCHS);
@@ -101,9 +101,18 @@ pub(crate) fn find_lost_epochs(
         }
     }
     if affected.is_empty() {
-        return Ok(Vec::new());
+        return Ok((Vec::new(), None));
     }
     let remote_logs = read_remote_logs(store)?;
+    let doubt = affected
+        .iter()
+        .find_map(|(log, offsets, covered_from, path)| {
+            let from = covered_from.filter(|from| *from < offsets.end)?;
+            let facts = facts! { path = path, start = offsets.start, offset = from };
+            let place = Some(Location::whole(path, 0));
+            let note = Finding::new(ids::K_TIERED_EPOCHS_LATE, Severity::Info, place, facts);
+            (!remote_logs.contains_key(&log.dir)).then(|| note.into_history())
+        });
     let findings = affected
         .into_iter()
         .filter_map(|(log, offsets, covered_from, path)| {
@@ -144,7 +153,7 @@ pub(crate) fn find_lost_epochs(
                 finding,
             })
         });
-    Ok(findings.collect())
+    Ok((findings.collect(), doubt))
 }
 
 /// Returns those of the remote `offsets` that still exist before `covered_from`, where the first

@@ -316,7 +316,7 @@ pub(super) fn report_stray_partitions(findings: &mut FindingCollector, loaded: &
             Severity::Warning,
             Location::whole(&log.dir, 0),
             facts,
-            loaded.history.retired.contains(&log.dir),
+            loaded.history.retired.contains(&log.dir) || records == 0,
         );
     }
 }

@@ -452,7 +452,7 @@ findings! {
 
     // Messages are delivered late, or again.
     [AsMaster, Redelivery, Measured, Restore] {
-        pub(crate) POSITIONS_NONE = "positions-none",
+        pub(crate) POSITIONS_NONE = "positions-none" as LacksCommittedOffsets,
         pub(crate) POSITIONS_FILE_DAMAGED = "positions-file-damaged",
     }
     [AsMaster, Redelivery, Measured, Precaution] {
@@ -675,6 +675,7 @@ findings! {
         pub(crate) K_FIRST_STARTUP = "k-first-startup",
         pub(crate) K_DIRECTORY_EMPTY = "k-directory-empty" as NoLog,
         pub(crate) K_ZOOKEEPER_UNREAD = "k-zookeeper-unread",
+        pub(crate) K_TIERED_EPOCHS_LATE = "k-tiered-epochs-late",
         pub(crate) K_VOTER_OBSERVES = "k-voter-observes",
         pub(crate) K_PARTITIONS_NEW = "k-partitions-new" in Partitions,
         pub(crate) K_PARTITIONS_RETIRED = "k-partitions-retired" in Partitions,

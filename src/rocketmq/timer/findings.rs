@@ -127,18 +127,37 @@ pub fn dangling_slots_finding(timer: &TimerStore) -> Option<Finding> {
     Some(slot_warning(DANGLING_SLOTS, facts, vec![place]))
 }
 
+/// Counts the `lost` messages, and those among them that were due too long before the startup.
+fn lost_messages_finding(
+    timer: &TimerStore,
+    lost: &[AffectedMessage],
+    startup_ms: i64,
+) -> Option<Finding> {
+    const HOUR_MS: u64 = 3_600_000;
+    let mut finding = affected_messages_finding(ids::HAZARD_TIMER_LOST, lost)?;
+    let lookback_ms = timer.wheel.max_lookback_ms();
+    let of_users = lost
+        .iter()
+        .filter(|it| !topics::is_internal(&it.properties.topic));
+    let expired = of_users.filter(|it| it.due < startup_ms.saturating_sub(lookback_ms));
+    if let expired @ 1.. = expired.count() {
+        let hours = pos_of(lookback_ms).div_ceil(HOUR_MS);
+        finding
+            .facts
+            .extend(facts! { expired = expired, hours = hours });
+    }
+    Some(finding)
+}
+
 /// Builds the warnings about scheduled messages that will be lost, delivered twice or skipped, and
 /// about a slot whose records form a cycle.
 pub fn delivery_warnings(
     timer: &TimerStore,
     prediction: &TimerDeliveryPrediction,
     activity: &TimerActivity,
+    startup_ms: i64,
 ) -> Vec<Finding> {
-    let mut findings = Vec::new();
-    findings.extend(affected_messages_finding(
-        ids::HAZARD_TIMER_LOST,
-        &prediction.lost,
-    ));
+    let mut findings = Vec::from_iter(lost_messages_finding(timer, &prediction.lost, startup_ms));
     findings.extend(affected_messages_finding(
         ids::HAZARD_TIMER_TWICE,
         &prediction.delivered_twice,

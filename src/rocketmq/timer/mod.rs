@@ -192,7 +192,7 @@ fn recover_and_predict_deliveries(
     };
     let prediction =
         fates::predict_message_deliveries(input, &timer, running, &timer_log, &activity, times)?;
-    let warnings = findings::delivery_warnings(&timer, &prediction, &activity);
+    let warnings = findings::delivery_warnings(&timer, &prediction, &activity, now);
     let notes = findings::delivery_notes(&timer, &prediction, &activity, startup_time);
     outcome.findings.extend(warnings);
     outcome.findings.extend(notes);

@@ -49,13 +49,9 @@ pub(crate) fn describe(
     }
     let diagnosis = diagnosed.diagnosis;
     for step in own_steps(diagnosis.steps(), diagnosis.steps_without_copy()) {
-        match &step.kind {
-            StepKind::AfterStartup(remedies) => {
-                let findings = remedies.iter().filter_map(Remedy::finding);
-                report.later_findings.extend(findings.cloned());
-            }
-            StepKind::ExportIntact(count) => report.exportable = *count,
-            _ => {}
+        (report.later_findings).extend(step.findings_after_startup().cloned());
+        if let StepKind::ExportIntact(count) = step.kind {
+            report.exportable = count;
         }
     }
     report
@@ -162,6 +158,7 @@ fn without_words(diagnosed: &Diagnosed<'_>, cause: &ListedCause, only_log: &str)
             .min_by_key(|remedy| remedy.urgency())
             .map_or(AdvisedAction::Start, action_of),
         labels: Default::default(),
+        limits_result: problems().flat_map(Problem::findings).any(|it| it.limits),
         is_serious: cause.costs.tone == Tone::Lost,
         rank: 0,
         logs,

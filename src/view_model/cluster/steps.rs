@@ -4,6 +4,7 @@ use super::commands::unclean_election;
 use super::words::{ClusterWords, repair_command};
 use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
 use crate::collections::SortedMap;
+use crate::collections::SortedSet;
 use crate::contents::replicas::{IdentityKind, Refusal};
 use crate::facts;
 use crate::language::{Sentence, keys};
@@ -24,14 +25,20 @@ impl ClusterWords<'_> {
         let mut steps: Vec<_> = by_hand
             .flat_map(|(index, problem)| self.steps_by_hand(index, problem))
             .collect();
+        let is_blocked = self.diagnosis.needs(Need::Obstacle);
+        let own = Some(self.steps_on_single_nodes()).filter(|_| !is_blocked);
+        // A repair must not rest on a node that was analysed only in part.
+        let (first, later): (Vec<_>, _) =
+            (own.into_iter().flatten()).partition(|it| self.completes_input(it));
+        steps.extend(first);
         if !self.diagnosis.is_refused() {
             steps.extend(self.steps_of_repair());
         }
-        if self.diagnosis.needs(Need::Obstacle) {
+        if is_blocked {
             steps.extend(self.steps_to_new_comparison());
             return steps;
         }
-        steps.extend(self.steps_on_single_nodes());
+        steps.extend(later);
         steps.extend(self.export_step().filter(|_| !self.advises_repair()));
         steps.extend(self.startup_steps());
         // The offsets in a node's own steps are those of its copy as it is.
@@ -63,6 +70,12 @@ impl ClusterWords<'_> {
             other_answer: OtherAnswer::Amends,
         };
         questions.into_iter().flatten().map(word).collect()
+    }
+
+    fn completes_input(&self, step: &DescribedStep) -> bool {
+        let indexes = step.problems.iter();
+        let mut problems = indexes.filter_map(|index| self.diagnosis.problems.get(*index));
+        problems.any(|it| matches!(it.cause, ClusterCause::Own(own) if own.limits_result))
     }
 
     fn indexes_where(&self, test: impl Fn(&ClusterProblem<'_>) -> bool) -> Vec<usize> {
@@ -284,21 +297,26 @@ impl ClusterWords<'_> {
         } else {
             keys::CLUSTER_STEP_PRODUCERS
         };
-        let of_known = (!known.is_empty()).then(|| step(self.sentence(key, facts! {}), known, []));
+        let problems = (known.iter()).filter_map(|at| self.diagnosis.problems.get(*at));
+        let logs: SortedSet<_> = (problems.flat_map(|it| &it.logs))
+            .map(|log| &*log.name)
+            .collect();
+        let text = self.sentence(key, facts! { logs = self.list(logs.iter().copied()) });
+        let of_known = (!known.is_empty()).then(|| step(text, known, []));
         let of_tails = since.map(|time| {
             let text = self.sentence(keys::CLUSTER_STEP_RESEND_SINCE, facts! { time = time });
             step(text, tails, [])
         });
         // After the repair, its report names the file.
-        let forks = self.indexes_where(|it| it.cause == ClusterCause::Fork && it.exported() > 0);
-        let of_forks = (!forks.is_empty() && self.advises_repair()).then(|| {
+        let exported = self.indexes_where(|it| it.need() == Need::Repair && it.exported() > 0);
+        let of_export = (!exported.is_empty() && self.advises_repair()).then(|| {
             step(
                 self.sentence(keys::CLUSTER_STEP_RESEND_EXPORT, facts! {}),
-                forks,
+                exported,
                 [],
             )
         });
-        of_forks
+        of_export
             .into_iter()
             .chain(of_known)
             .chain(of_tails)

@@ -98,6 +98,9 @@ impl ClusterWords<'_> {
             _ if diagnosis.has(ClusterCause::WipedQuorum) => keys::CLUSTER_HEAD_WIPED_QUORUM,
             _ if is_blocked && lost > 0 => keys::CLUSTER_HEAD_REFUSED_LOSES,
             _ if is_blocked => keys::CLUSTER_HEAD_REFUSED,
+            _ if self.advises_repair() && saved > 0 && saved == lost => {
+                keys::CLUSTER_HEAD_SAVES_ALL
+            }
             _ if self.advises_repair() && saved > 0 => keys::CLUSTER_HEAD_SAVES,
             _ if self.advises_repair() && exported > 0 => keys::CLUSTER_HEAD_EXPORTS,
             _ if self.advises_repair() => keys::CLUSTER_HEAD_REPAIR,
@@ -261,7 +264,7 @@ impl ClusterWords<'_> {
                 ids = self.list(comparison.absent_nodes.iter().map(String::as_str)),
                 n = comparison.absent_nodes.len().max(comparison.unnamed_absent_nodes),
             },
-            (ClusterCause::Refused(Refusal::Detached { other, .. }), _) => facts! { other = self.name(other).to_owned() },
+            (ClusterCause::Refused(Refusal::Detached { other, .. } | Refusal::OtherEpochs { other, .. }), _) => facts! { other = self.name(other).to_owned() },
             (ClusterCause::Incomplete, _) if truncates_intact_entries(problem) => facts! { startup = self.language.text(keys::CLUSTER_TRUNCATES) },
             (ClusterCause::Own(own), _) => facts! { problem = self.translated(&own.sentence).to_owned() },
             _ => facts! {},
@@ -282,7 +285,14 @@ impl ClusterWords<'_> {
         // If only one host went down, its node soon finds another leader.
         let rebooted = comparison.nodes.iter().filter(|node| node.host_went_down);
         let is_stuck = rebooted.count() > 1 && self.diagnosis.action() == AdvisedAction::Start;
+        let may_lack_nodes = comparison.is_membership_unknown
+            && !self.diagnosis.has(ClusterCause::Absent)
+            && !self.diagnosis.needs(Need::Obstacle);
         let notes = [
+            (
+                keys::CLUSTER_NOTE_MEMBERS,
+                self.nodes_where(|_| may_lack_nodes),
+            ),
             (
                 keys::CLUSTER_NOTE_OLDER,
                 logs(|log| {
@@ -345,7 +355,7 @@ impl ClusterWords<'_> {
         )
     }
 
-    fn list<'n>(&self, mut names: impl Iterator<Item = &'n str>) -> String {
+    pub(super) fn list<'n>(&self, mut names: impl Iterator<Item = &'n str>) -> String {
         let first = names
             .by_ref()
             .take(MAX_NAMES)

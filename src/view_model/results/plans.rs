@@ -2,6 +2,7 @@
 
 use super::losses;
 use crate::broker::RecoveryOptions;
+use crate::collections::SortedSet;
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Language, Sentence, keys, numbers};
@@ -26,17 +27,13 @@ pub fn repair_instruction(remedy: &Repair, language: Language) -> Sentence {
     repair_text(&format!("remedy.{}", remedy.id), remedy, language)
 }
 
-/// Says what a plan changes, in one sentence for each repair.
-pub fn describe_changes(plan: &Plan, language: Language) -> Sentence {
-    let describe = |remedy: &Repair| {
-        let short = format!("remedy.{}.short", remedy.id);
-        match language.find(&short) {
-            Some(_) => repair_text(&short, remedy, language),
-            None => repair_instruction(remedy, language).first_sentence(),
-        }
-    };
-    let changes = plan.remedies.iter().map(describe);
-    changes.fold(Sentence::default(), Sentence::then)
+/// Returns a clause for each different change that `plan` makes to the files.
+pub(crate) fn changes_to_files(plan: &Plan, language: Language) -> Vec<String> {
+    let keys = (plan.remedies.iter()).map(|repair| (repair, format!("change.{}", repair.id)));
+    let worded = keys.filter(|(_, key)| language.find(key).is_some());
+    let clauses = worded.map(|(repair, key)| repair_text(&key, repair, language).to_string());
+    let mut seen = SortedSet::new();
+    clauses.filter(|it| seen.insert(it.clone())).collect()
 }
 
 fn repair_text(key: &str, remedy: &Repair, language: Language) -> Sentence {
@@ -44,10 +41,9 @@ fn repair_text(key: &str, remedy: &Repair, language: Language) -> Sentence {
         Edit::Write { bytes, .. } => bytes.0.len(),
         _ => 0,
     });
-    let facts = facts! {
-        names = list_changed_files(&remedy.edits, language),
-        bytes = written.fold(0, usize::saturating_add),
-    };
+    let bytes = written.fold(0, usize::saturating_add);
+    let mut facts = facts! { names = list_changed_files(&remedy.edits, language), bytes = bytes };
+    facts.extend((bytes > 0).then(|| ("written".into(), bytes.into())));
     language.sentence(key, &facts)
 }
 

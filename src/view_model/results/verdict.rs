@@ -57,19 +57,22 @@ impl VerdictData {
     }
 }
 
-/// Names the parts of the store that the verdict does not cover.
+/// Says which parts of the store the verdict does not cover.
 pub(crate) fn describe_unchecked_parts(outcome: &Outcome, language: Language) -> Sentence {
+    unchecked_parts(outcome, language).map_or_else(Sentence::default, |what| {
+        language.sentence(keys::VERDICT_LIMITED, &facts! { what = what })
+    })
+}
+
+/// Lists those parts, if there are any.
+pub(crate) fn unchecked_parts(outcome: &Outcome, language: Language) -> Option<String> {
     let names: BTreeSet<String> = outcome
         .limits()
         .filter(|finding| finding.severity < Severity::Info)
         .map(|finding| language.plain(&FindingText::Limit.key(&finding.id), &finding.facts))
         .collect();
-    if names.is_empty() {
-        return Sentence::plain("");
-    }
     let names: Vec<String> = names.into_iter().collect();
-    let what = names.join(language.text(keys::LIMIT_AND));
-    language.sentence(keys::VERDICT_LIMITED, &facts! { what = what })
+    (!names.is_empty()).then(|| names.join(language.text(keys::LIMIT_AND)))
 }
 
 pub(crate) fn has_lost_entries(counts: &EntryCounts) -> bool {

@@ -93,7 +93,7 @@ impl Answer {
         let exceptions: Vec<_> = self.steps.iter().map(|it| it.otherwise.clone()).collect();
         let steps = said.only_new_steps(self.steps);
         let steps_without_copy = Said::default().only_new_steps(self.steps_without_copy);
-        let notes = further.chain(exceptions).chain(self.notes);
+        let notes = exceptions.into_iter().chain(further).chain(self.notes);
         let notes = notes.map(|note| said.only_new(note));
         Summary {
             action: self.action,

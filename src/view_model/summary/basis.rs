@@ -2,9 +2,11 @@
 //! premise decides the action.
 
 use super::{SummaryContext, join_sentences};
-use crate::advice::Assumption;
+use crate::advice::{AdvisedStep, Assumption};
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
+use crate::model::effect::Cure;
+use crate::model::finding::FindingRole;
 use crate::model::ids::{self, node_roles};
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::basis::{Basis, Premise, PremiseState, StatedPremise, Subject};
@@ -91,6 +93,12 @@ pub(super) fn version_caveat(context: &SummaryContext<'_>) -> Option<Sentence> {
 pub(super) fn unflushed_caveat(context: &SummaryContext<'_>) -> Option<Sentence> {
     let basis = context.diagnosis.basis();
     let facts = facts! { time = basis.unflushed_after? };
+    let steps = context.diagnosis.steps().iter();
+    let mut findings = steps.flat_map(AdvisedStep::findings_after_startup);
+    // A step to send again from that time says more.
+    if findings.any(|it| it.is(FindingRole::LacksData) && it.has_cure(Cure::Resend)) {
+        return None;
+    }
     // A node that is known to have replicas is asked about them instead.
     let may_lag =
         basis.role.id == node_roles::UNKNOWN && context.diagnosis.action() == AdvisedAction::Start;

@@ -55,14 +55,12 @@ pub(super) fn describe_cause(context: &SummaryContext<'_>, problem: &Problem) ->
 
 /// Names the files that are repaired like the one at which the startup fails.
 fn files_like_rejected(context: &SummaryContext<'_>, problem: &Problem) -> Sentence {
-    let others = problem.places.get(1..).unwrap_or_default();
-    if problem.cause.kind != CauseKind::Failure || others.is_empty() {
+    let mut files = problem.places.iter().map(|place| place.file.as_str());
+    let rejected = files.next();
+    let names = list_names(files.filter(|it| Some(*it) != rejected), context.language);
+    if problem.cause.kind != CauseKind::Failure || names.is_empty() {
         return Sentence::default();
     }
-    let names = list_names(
-        others.iter().map(|place| place.file.as_str()),
-        context.language,
-    );
     context.sentence(keys::CAUSE_REPAIRED_ALIKE, &facts! { names = names })
 }
 

@@ -21,6 +21,12 @@ pub fn what_happened(outcome: &Outcome, language: Language) -> Option<Sentence> 
 
 fn shutdown_key(outcome: &Outcome) -> Option<&'static str> {
     (outcome.trace.steps.iter()).find_map(|step| match RuleRole::of(&step.rule) {
+        // Kafka also lacks the mark of a clean shutdown before its first startup.
+        RuleRole::FindsCrash
+            if outcome.broker.has_partitions() && outcome.partitions.is_empty() =>
+        {
+            None
+        }
         RuleRole::FindsCrash => outcome.shows_crash().then_some(keys::HAPPENED_CRASH),
         RuleRole::FindsCleanShutdown => Some(keys::HAPPENED_CLEAN),
         _ => None,
@@ -65,8 +71,13 @@ pub fn recovery_work(outcome: &Outcome, language: Language) -> Sentence {
     let coverage = outcome
         .queue_coverage()
         .map(|coverage| language.sentence(keys::COVERAGE_SENTENCE, &coverage.facts()));
+    let key = if outcome.end.fails() {
+        keys::HAPPENED_WORK_LATER
+    } else {
+        keys::HAPPENED_WORK
+    };
     language
-        .sentence(keys::HAPPENED_WORK, &facts)
+        .sentence(key, &facts)
         .then(coverage.unwrap_or_default())
 }
 

@@ -12,14 +12,13 @@ use crate::model::result::losses::LossCount;
 use crate::model::result::outcome::EndKind;
 use crate::model::result::problem::{CauseKind, Problem};
 use crate::view_model::Tone;
+use crate::view_model::results::verdict::unchecked_parts;
 
 /// Returns the colour and the first line of a summary.
 pub(super) fn headline(context: &SummaryContext<'_>) -> (Tone, Sentence) {
     let (tone, mut headline) = action_and_reason(context);
     if repairs_before_start(context) && !leads_with_repair(context) {
         headline = headline.then(context.text(keys::SUMMARY_REPAIR_FIRST));
-    } else if acts_before_start(context) {
-        headline = headline.then(context.text(keys::SUMMARY_STEPS_FIRST));
     }
     (tone, headline)
 }
@@ -47,15 +46,6 @@ pub(super) fn lead(context: &SummaryContext<'_>, headline: &Sentence) -> &'stati
 /// Returns true if the broker may be started, but a step corrects its offsets first.
 fn repairs_before_start(context: &SummaryContext<'_>) -> bool {
     context.diagnosis.action() == AdvisedAction::Start && context.applied_plan().is_some()
-}
-
-/// Returns true if the headline permits the startup with a loss, and does not say that other steps
-/// precede it.
-fn acts_before_start(context: &SummaryContext<'_>) -> bool {
-    matches!(context.diagnosis.headline(), Headline::Start(_))
-        && context.lost_user_message_count() > 0
-        && context.applied_plan().is_none()
-        && !starts_first(context)
 }
 
 /// Returns true if no step precedes the startup.
@@ -90,23 +80,7 @@ fn action_and_reason(context: &SummaryContext<'_>) -> (Tone, Sentence) {
                 keys::SUMMARY_WAIT_VERSION,
             ),
         ),
-        Headline::NoAdvice => {
-            let key = match (context.outcome.end.kind, lost) {
-                (EndKind::Refused | EndKind::Hangs, _) => keys::SUMMARY_UNKNOWN_FAILS,
-                (_, 1..) => keys::SUMMARY_UNKNOWN_LOSES,
-                _ => keys::SUMMARY_UNKNOWN,
-            };
-            // An absent file that decides has a headline of its own, which states the condition.
-            let own = context
-                .diagnosis
-                .limits()
-                .filter(|limit| limit.has_cure(Cure::ProvideFiles))
-                .find_map(|limit| context.finding_text(FindingText::WaitHeadline, limit));
-            (
-                Tone::Warn,
-                own.unwrap_or_else(|| context.count_sentence(key, lost)),
-            )
-        }
+        Headline::NoAdvice => (Tone::Warn, no_advice_headline(context)),
         &Headline::CopyNow(intact) => {
             // The other views count the losses of the next startup.
             let next = Some(context.losses.lost_user_messages()).filter(|n| *n > 0 && *n != intact);
@@ -146,6 +120,18 @@ fn action_and_reason(context: &SummaryContext<'_>) -> (Tone, Sentence) {
             let headline = context.text(keys::SUMMARY_REPAIR_THEN_START);
             (Tone::Trusted, headline.then(harm_without_steps(context)))
         }
+        Headline::Start(_)
+            if lost > 0 && context.applied_plan().is_none() && !starts_first(context) =>
+        {
+            (
+                Tone::Warn,
+                with_losses(
+                    context,
+                    keys::SUMMARY_STEPS_THEN_START_LOSES,
+                    keys::SUMMARY_STEPS_THEN_START_ALTERED,
+                ),
+            )
+        }
         // This count includes the messages that the user's edit of the store has destroyed.
         Headline::AllClear(_) | Headline::Start(_) if lost > 0 => (
             Tone::Warn,
@@ -181,6 +167,35 @@ fn action_and_reason(context: &SummaryContext<'_>) -> (Tone, Sentence) {
     }
 }
 
+fn no_advice_headline(context: &SummaryContext<'_>) -> Sentence {
+    // An absent file that decides has a headline of its own, which states the condition.
+    let limits = context.diagnosis.limits();
+    let mut absent = limits.filter(|limit| limit.has_cure(Cure::ProvideFiles));
+    if let Some(own) = absent.find_map(|it| context.finding_text(FindingText::WaitHeadline, it)) {
+        return own;
+    }
+    let lost = context.lost_user_message_count();
+    match (context.outcome.end.kind, unsimulated_features(context)) {
+        (EndKind::Refused | EndKind::Hangs, _) => context.text(keys::SUMMARY_UNKNOWN_FAILS),
+        (_, Some(what)) => context.sentence(keys::SUMMARY_UNSIMULATED, &facts! { what = what }),
+        _ if lost > 0 => context.count_sentence(keys::SUMMARY_UNKNOWN_LOSES, lost),
+        _ if context.lacks_files() => context.text(keys::SUMMARY_UNKNOWN_FILES),
+        _ => context.text(keys::SUMMARY_UNKNOWN),
+    }
+}
+
+/// Names what is not simulated, if that is the only reason to give no advice, and the only cause.
+pub(super) fn unsimulated_features(context: &SummaryContext<'_>) -> Option<String> {
+    let diagnosis = context.diagnosis;
+    let mut causes = diagnosis.problems().iter().filter(|it| it.is_cause());
+    let applies = diagnosis.is_limited()
+        && context.outcome.end.kind == EndKind::Started
+        && context.lost_user_message_count() == 0
+        && !context.lacks_files()
+        && causes.all(|cause| cause.findings.iter().any(|finding| finding.limits));
+    unchecked_parts(context.outcome, context.language).filter(|_| applies)
+}
+
 /// Names a harm that no count of lost messages includes.
 fn further_harm(context: &SummaryContext<'_>, reason: WaitReason) -> Sentence {
     let problems = context.diagnosis.problems().iter();
@@ -191,10 +206,12 @@ fn further_harm(context: &SummaryContext<'_>, reason: WaitReason) -> Sentence {
 }
 
 fn all_clear_headline(context: &SummaryContext<'_>, _proof: &AllClear) -> (Tone, Sentence) {
-    let is_empty = context.outcome.ledger.total.bytes == 0;
-    let remark = is_empty.then(|| context.text(keys::SUMMARY_NO_MESSAGES));
-    let headline = context.text(keys::SUMMARY_START);
-    (Tone::Verified, headline.then(remark.unwrap_or_default()))
+    // A store that has lost its volume looks like a new one.
+    let key = match context.outcome.ledger.total.bytes {
+        0 => keys::SUMMARY_START_EMPTY,
+        _ => keys::SUMMARY_START,
+    };
+    (Tone::Verified, context.text(key))
 }
 
 /// Says when the precautions are due, and what a fault repeats in spite of them.
@@ -349,21 +366,32 @@ fn wait_headline(context: &SummaryContext<'_>, reason: WaitReason) -> Sentence {
 
 /// Counts the messages that no step saves, if the reason to wait is another harm.
 fn unavoidable_losses(context: &SummaryContext<'_>, reason: WaitReason) -> Sentence {
-    let lost = context
-        .diagnosis
-        .advised()
-        .map_or(0, |ledger| ledger.total.of(Harm::LostMessages));
     match reason {
         _ if context.diagnosis.action() == AdvisedAction::Restore => Sentence::default(),
-        WaitReason::Harm(harm, _) | WaitReason::Uncounted(harm)
-            if lost > 0 && harm > Harm::Altered =>
-        {
-            context.sentence(
-                keys::SUMMARY_LOSES_ANYWAY,
-                &context.amount(lost, context.is_lower_bound()),
-            )
+        WaitReason::Harm(Harm::LostMessages, _) if waits_only_for_retention(context) => {
+            context.text(keys::SUMMARY_WAITS_FOR_RETENTION)
+        }
+        WaitReason::Harm(harm, _) | WaitReason::Uncounted(harm) if harm > Harm::Altered => {
+            losses_after_steps(context)
         }
         _ => Sentence::default(),
+    }
+}
+
+fn waits_only_for_retention(context: &SummaryContext<'_>) -> bool {
+    let problems = context.diagnosis.problems().iter();
+    let mut remedies = problems.flat_map(|problem| &problem.remedies);
+    remedies.all(|it| it.action() == AdvisedAction::Start || it.is_for_downtime())
+}
+
+fn losses_after_steps(context: &SummaryContext<'_>) -> Sentence {
+    let advised = context.diagnosis.advised();
+    match advised.map_or(0, |ledger| ledger.total.of(Harm::LostMessages)) {
+        0 => Sentence::default(),
+        lost => context.sentence(
+            keys::SUMMARY_LOSES_ANYWAY,
+            &context.amount(lost, context.is_lower_bound()),
+        ),
     }
 }
 
@@ -385,6 +413,11 @@ fn describe_repair(
         RepairEffect::Saves(saved) if saved == context.lost_user_message_count() => {
             context.count_sentence(keys::SUMMARY_SAVES_ALL, saved)
         }
+        // The headline of a failure has counted only the intact messages.
+        RepairEffect::Saves(saved) if matches!(reason, WaitReason::Fails) => {
+            let saves = context.count_sentence(keys::SUMMARY_SAVES, saved);
+            saves.then(losses_after_steps(context))
+        }
         RepairEffect::Saves(saved) => context.count_sentence(keys::SUMMARY_SAVES, saved),
         RepairEffect::PreventsAndSaves(saved) => {
             context.count_sentence(keys::SUMMARY_REPAIR_PREVENTS_AND_SAVES, saved)
@@ -393,6 +426,9 @@ fn describe_repair(
         RepairEffect::LimitsHarm => match remaining_repeats(context, reason) {
             Some(0) => context.text(keys::SUMMARY_REPAIR_PREVENTS),
             Some(n) => context.count_sentence(keys::SUMMARY_REPAIR_REDUCES, n),
+            None if matches!(reason, WaitReason::Harm(Harm::LostMessages, _)) => {
+                context.text(keys::SUMMARY_REPAIR_LIMITS_LOSS)
+            }
             None => context.text(keys::SUMMARY_REPAIR_LIMITS),
         },
     }

@@ -215,7 +215,7 @@ fn remedy(context: &SummaryContext<'_>) -> Sentence {
     let action = diagnosis.action();
     let with_step = |key, is_wanted: &dyn Fn(&AdvisedStep) -> bool| {
         let steps = diagnosis.steps().iter().filter(|step| is_wanted(step));
-        let steps = steps.flat_map(|step| describe_steps(context, &[], slice::from_ref(step)));
+        let steps = steps.flat_map(|step| describe_steps(context, slice::from_ref(step)));
         let mut sentences = steps.map(|step| step.in_prose);
         let first = sentences.find(|sentence| !sentence.is_empty())?;
         Some(context.text(key).then(first.first_sentence()))

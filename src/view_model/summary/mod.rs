@@ -267,7 +267,7 @@ impl Diagnosed<'_> {
         let diagnosis = self.diagnosis;
         let causes = problems::listed_causes(&context);
         let [steps, steps_without_copy] = [diagnosis.steps(), diagnosis.steps_without_copy()]
-            .map(|steps| steps::describe_steps(&context, &causes, steps));
+            .map(|steps| steps::describe_steps(&context, steps));
         let options = options::plan_comparison_rows(&context);
         let lead = headline::lead(&context, &headline);
         let answer = Answer {
@@ -510,6 +510,12 @@ impl<'r> SummaryContext<'r> {
             && self.losses.unreachable == self.losses.lost()
             && self.diagnosis.limits().any(explains);
         (is_uncertain && lost > 0).then_some(lost)
+    }
+
+    /// Returns true if a more complete input would lift a limit of the result.
+    fn lacks_files(&self) -> bool {
+        let mut limits = self.diagnosis.limits();
+        limits.any(|limit| limit.has_cure(Cure::ProvideFiles))
     }
 
     /// Counts the altered messages among [`Self::lost_user_message_count`].

@@ -14,6 +14,7 @@ use crate::model::Facts;
 use crate::model::effect::Cure;
 use crate::model::finding::FindingRole;
 use crate::model::harm::Harm;
+use crate::model::replay::lane::is_internal_topic;
 use crate::model::result::problem::{CauseKind, Cost, Problem, Remedy, total_costs};
 use crate::view_model::diagram::pin::Pin;
 use crate::view_model::results::losses::topic_label;
@@ -273,13 +274,13 @@ fn describe_altered(
 }
 
 /// Returns the value `names`: the topics, queues or partitions that lose the most. It is left out
-/// if the cause names the only one.
+/// if the cause names the only one, or if that is a topic of the broker.
 fn losing_names(context: &SummaryContext<'_>, cost: &Cost, cause: &Sentence) -> Facts {
     let language = context.language;
     let mut losing = Vec::from_iter(cost.topics.iter().chain(&cost.queues));
     losing.order_by_key(|(_, lost)| Reverse(**lost));
     let names = match losing.as_slice() {
-        [(only, _)] if mentions(cause, only) => return Facts::new(),
+        [(only, _)] if mentions(cause, only) || is_internal_topic(only) => return Facts::new(),
         [(only, _)] => topic_label(only, language).to_string(),
         _ => {
             let named = losing.iter().take(MAX_NAMES).map(|(name, lost)| {

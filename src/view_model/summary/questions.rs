@@ -52,6 +52,7 @@ fn describe_question(context: &SummaryContext<'_>, question: &Question) -> OpenQ
             texts(keys::QUESTION_OTHER_NODES, keys::ASK_OTHER_NODES),
             compare(),
         ),
+        Assumption::HostStayedUp => (texts(keys::QUESTION_HOST_UP, keys::ASK_HOST_UP), compare()),
         Assumption::HasReplica => (
             texts(keys::QUESTION_HAS_REPLICA, keys::ASK_HAS_REPLICA),
             as_only_copy(),

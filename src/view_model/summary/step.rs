@@ -16,7 +16,7 @@ pub struct DescribedStep {
     pub sentence: Sentence,
     /// The form for a paragraph without commands. It is empty if the only step starts the broker.
     pub in_prose: Sentence,
-    /// The order, without the numbers of the causes.
+    /// The order.
     pub title: Sentence,
     /// The reason.
     pub detail: Sentence,

@@ -1,39 +1,31 @@
 //! Words the steps for one store, each with its commands.
 
 use super::invocation::{AFTER_REPAIR, ShellCommand};
-use super::names::join_names;
-use super::problems::{ListedCause, numbers_of};
 use super::step::{step, steps_for_kind};
 use super::{DescribedStep, SummaryContext, join_sentences};
 use crate::advice::{AdvisedStep, StepKind};
 use crate::facts;
+use crate::language::escape::shell_word;
 use crate::language::{FindingText, Language, Sentence, keys};
 use crate::model::edit::Edit;
 use crate::model::finding::FindingRole;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::plan::Plan;
 use crate::model::result::problem::Remedy;
-use crate::model::{Facts, Finding, ids};
+use crate::model::{Fact, Facts, Finding, ids};
 use crate::view_model::results::plans;
 use crate::view_model::results::verdict::order_without_plans;
 
-/// Words `steps`, which refer to the `causes` by their numbers.
 pub(super) fn describe_steps(
     context: &SummaryContext<'_>,
-    causes: &[ListedCause],
     steps: &[AdvisedStep],
 ) -> Vec<DescribedStep> {
     let describe = |step: &AdvisedStep| {
-        let problems = &step.problems;
-        let words = StepWords {
-            context,
-            causes,
-            steps,
-            problems,
-        };
-        let described = words.describe(&step.kind).into_iter();
+        let described = StepWords { context, steps }
+            .describe(&step.kind)
+            .into_iter();
         let described = described.map(|own| DescribedStep {
-            problems: problems.clone(),
+            problems: step.problems.clone(),
             starts_broker: step.starts_broker(),
             ..own
         });
@@ -69,10 +61,8 @@ fn plain(sentence: Sentence) -> DescribedStep {
 /// One advised step while it is being worded.
 struct StepWords<'a> {
     context: &'a SummaryContext<'a>,
-    causes: &'a [ListedCause],
     /// All steps for the same answer.
     steps: &'a [AdvisedStep],
-    problems: &'a [usize],
 }
 
 impl StepWords<'_> {
@@ -98,7 +88,8 @@ impl StepWords<'_> {
                 ..self.text(keys::FIX_START)
             },
             StepKind::Start => self.text(keys::FIX_START),
-            StepKind::Resend => self.text(keys::FIX_RESEND),
+            StepKind::ChooseFirstOffsets => self.text(keys::FIX_FIRST_OFFSETS),
+            StepKind::Resend => self.resend(),
         };
         vec![one]
     }
@@ -163,14 +154,22 @@ impl StepWords<'_> {
         let findings: Vec<_> = remedies.iter().filter_map(Remedy::finding).collect();
         let mut steps = steps_for_kind(&findings, context.language);
         if let Some((last, finding)) = steps.last_mut().zip(findings.first()) {
-            let options = Language::English.find(&FindingText::ExportOptions.key(&finding.id));
-            let export = options.map(|options| context.invocation.command("export", &[options]));
-            last.commands.splice(..0, export);
+            last.commands.splice(..0, self.own_command(finding));
             if finding.is(FindingRole::FullDisk) {
                 last.otherwise = self.space_release();
             }
         }
         steps
+    }
+
+    fn own_command(&self, finding: &Finding) -> Option<ShellCommand> {
+        let line = Language::English.find(&FindingText::OwnCommand.key(&finding.id))?;
+        let (name, options) = line.split_once(' ').unwrap_or((line, ""));
+        let filter = finding.facts.get("filter").and_then(Fact::as_text);
+        let filter = filter.map(|filter| format!("--filter {}", shell_word(filter)));
+        let mut options = vec![filter.as_deref().unwrap_or(""), options];
+        options.retain(|option| !option.is_empty());
+        Some(self.context.invocation.command(name, &options))
     }
 
     /// Names the plan that deletes consumed messages. It gets no command, which would be pasted.
@@ -215,15 +214,19 @@ impl StepWords<'_> {
 
     fn export_intact(&self, n: u64) -> DescribedStep {
         let options = self.after_applied_plan(&["--lost", "-o lost.jsonl"]);
-        let export = self.run(
+        self.run(
             keys::FIX_EXPORT_INTACT,
             facts! { n = n },
             "export",
             &options,
-        );
+        )
+    }
+
+    fn resend(&self) -> DescribedStep {
         let is_listed = self.steps.iter().any(AdvisedStep::lists_losses);
         let reason = is_listed.then(|| self.context.text(keys::FIX_SEND_ONCE));
-        export.with_reason(reason.unwrap_or_default())
+        self.text(keys::FIX_RESEND)
+            .with_reason(reason.unwrap_or_default())
     }
 
     /// Returns the `options` of a command that selects what stays lost after the steps.
@@ -241,21 +244,24 @@ impl StepWords<'_> {
             let text = |kinds: &[FindingText]| context.language.finding_text(kinds, limit);
             Some(DescribedStep {
                 otherwise: text(&[FindingText::Otherwise]).unwrap_or_default(),
+                commands: Vec::from_iter(self.own_command(limit)),
                 ..plain(text(&[FindingText::Fix, FindingText::Restore])?)
             })
         });
         let steps: Vec<_> = steps.collect();
-        if steps.is_empty() {
-            return vec![self.text(keys::FIX_LIMITED)];
+        match steps.is_empty() {
+            true if context.lacks_files() => vec![self.text(keys::FIX_ADD_FILES)],
+            true => vec![self.text(keys::FIX_LIMITED)],
+            false => steps,
         }
-        steps
     }
 
     fn repair(&self, plan: usize) -> DescribedStep {
         let (context, diagnosis) = (self.context, self.context.diagnosis);
         let command = Some(self.repair_command(plan));
         let mut step = worded_with_command(context, keys::FIX_REPAIR, facts! {}, command);
-        step.sentence = context.sentence(keys::FIX_REPAIR, &self.cause_numbers());
+        step.detail = self.changes_of(plan);
+        step.sentence = step.sentence.then(step.detail.clone());
         let lost = |plan: Option<&Plan>| plan?.expect.user_lost();
         let losses = lost(context.unrepaired).zip(lost(context.plans.get(plan)));
         match (diagnosis.advised(), losses) {
@@ -311,16 +317,17 @@ impl StepWords<'_> {
         }
     }
 
-    /// Returns the numbers of the causes that the step is for, unless it is for all of them.
-    fn cause_numbers(&self) -> Facts {
-        let faults = self.causes.iter().filter(|it| !it.is_downtime).count();
-        let mut numbers = numbers_of(self.causes, self.problems);
-        numbers.retain(|number| *number <= faults);
-        let numbers: Vec<_> = numbers.iter().map(ToString::to_string).collect();
-        if numbers.len() == faults {
-            return Facts::new();
+    fn changes_of(&self, plan: usize) -> Sentence {
+        let context = self.context;
+        let plan = context.plans.get(plan).into_iter();
+        let changes: Vec<_> = plan
+            .flat_map(|it| plans::changes_to_files(it, context.language))
+            .collect();
+        if changes.is_empty() {
+            return Sentence::default();
         }
-        facts! { count = numbers.len(), causes = join_names(&numbers, 0, self.context.language) }
+        let facts = facts! { changes = context.join_clauses(changes) };
+        context.sentence(keys::FIX_CHANGES, &facts)
     }
 
     /// Names the settings that a plan needs. The settings file may seem to have one already, but

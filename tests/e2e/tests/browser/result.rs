@@ -50,7 +50,7 @@ fn assert_clear(browser: &Browser, file: &str) -> Result<Vec<String>> {
         );
     }
     assert_answers_at_a_glance(browser, file)?;
-    assert!(!browser.text("#changes")?.is_empty());
+    assert!(browser.text("#fix")?.contains("This writes a filler"));
     let cause = browser.text("#cause")?;
     assert!(cause.contains(file), "{cause}");
     assert!(browser.exists("#advice.verdict-lost")?);

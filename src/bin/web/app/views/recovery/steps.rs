@@ -8,12 +8,10 @@ use crate::app::views::{ViewProps, sentence};
 use storescope::broker::RecoveryOptions;
 use storescope::facts;
 use storescope::language::{Language, Sentence, keys};
-use storescope::model::result::plan::Plan;
 use storescope::view_model::Tone;
 use storescope::view_model::diagram::svg::text_width;
 use storescope::view_model::navigation::route::View;
 use storescope::view_model::results::consumer_offsets::serious_incident_labels;
-use storescope::view_model::results::plans::describe_changes;
 use storescope::view_model::summary::{
     Choice, DescribedStep, ShellCommand, Summary, describe_placeholders,
 };
@@ -168,7 +166,6 @@ fn render_each_step(view: &ViewProps, summary: &Summary, steps: &[DescribedStep]
         html! {
             <li>
                 { render_title(step, pins.map(|pin| (pin.number, pin.tone))) }
-                if of_plan == Some(index) { { render_changes(view) } }
                 if has_placeholder {
                     <p>{ sentence::render_sentence(&describe_placeholders(&view.loaded.outcome.findings, view.language)) }</p>
                 }
@@ -229,11 +226,6 @@ pub fn render_copy_button(
     Some(
         html! { <button class="primary copy" {onclick}>{ language.text(keys::TO_DO_COPY) }</button> },
     )
-}
-
-fn render_changes(view: &ViewProps) -> Option<Html> {
-    let changes = describe_changes(Plan::best_local(view.repair_plans()?)?, view.language);
-    Some(html! { <p id="changes">{ sentence::render_sentence(&changes) }</p> })
 }
 
 /// Renders the button that downloads the best plan's script, or opens the plans if it has none.
