@@ -645,7 +645,7 @@ fn dead_letter_messages_are_reported() {
     given_up.assert_finding("positions-dead-letters", &[("messages", 9), ("lately", 9)]);
     made().assert_no_finding("positions-dead-letters");
     // They come from the application, and say nothing about how the group resumes.
-    let offsets = given_up.offsets("\"ccc@group-1\":{0:1}").consumer_offsets();
+    let offsets = given_up.offsets("\"ccc@group-1\":{0:0}").consumer_offsets();
     let groups = consumer_groups(&offsets);
     let group = groups.iter().find(|it| it.totals.group == "group-1");
     assert_eq!(group.unwrap().state, ConsumerState::Resumes);

@@ -163,7 +163,7 @@ fn double_write_alone_stops_the_startup_of_version_5_5() {
 fn a_transaction_that_the_check_has_passed_is_exported() {
     let store = only_copy("transaction-passed");
     assert!(reports(&store, "transactions-skipped"));
-    assert_says(&store, &["has passed 1 undecided transaction"]);
+    assert_says(&store, &["has skipped 1 undecided transaction"]);
     run_printed(&store, "export").unwrap();
     let exported = fs::read_to_string(store.folder.path().join("lost.jsonl")).unwrap();
     assert_eq!(exported.lines().count(), 1);

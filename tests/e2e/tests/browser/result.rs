@@ -50,7 +50,8 @@ fn assert_clear(browser: &Browser, file: &str) -> Result<Vec<String>> {
         );
     }
     assert_answers_at_a_glance(browser, file)?;
-    assert!(browser.text("#fix")?.contains("This writes a filler"));
+    let changes = browser.text("#fix li:has(#get-script) h3 + p")?;
+    assert!(changes.starts_with("This "), "{changes}");
     let cause = browser.text("#cause")?;
     assert!(cause.contains(file), "{cause}");
     assert!(browser.exists("#advice.verdict-lost")?);

@@ -39,8 +39,7 @@ fn the_repair_moves_the_end_of_the_log_on_the_same_axis() -> Result<()> {
 
         show_state(&browser, "disk")?;
         assert!(!browser.exists("#map .process-offset, #map [data-paint=lost]")?);
-        let has_entries = browser.exists("#map .queue [data-paint=entries]")?;
-        assert_eq!(has_entries, name.starts_with("rocketmq"));
+        assert!(browser.exists("#map .queue [data-paint=entries]")?);
         assert_eq!(visible_offsets(&browser)?, offsets);
         assert_eq!(browser.console_errors()?, [""; 0]);
     }
