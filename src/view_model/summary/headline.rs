@@ -206,12 +206,10 @@ fn further_harm(context: &SummaryContext<'_>, reason: WaitReason) -> Sentence {
 }
 
 fn all_clear_headline(context: &SummaryContext<'_>, _proof: &AllClear) -> (Tone, Sentence) {
-    // A store that has lost its volume looks like a new one.
-    let key = match context.outcome.ledger.total.bytes {
-        0 => keys::SUMMARY_START_EMPTY,
-        _ => keys::SUMMARY_START,
-    };
-    (Tone::Verified, context.text(key))
+    let is_empty = context.outcome.ledger.total.bytes == 0;
+    let remark = is_empty.then(|| context.text(keys::SUMMARY_NO_MESSAGES));
+    let headline = context.text(keys::SUMMARY_START);
+    (Tone::Verified, headline.then(remark.unwrap_or_default()))
 }
 
 /// Says when the precautions are due, and what a fault repeats in spite of them.
