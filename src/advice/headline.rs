@@ -201,7 +201,7 @@ impl Grounds<'_> {
             }
             Some((harm, amount)) => WaitReason::Harm(*harm, *amount),
             None => {
-                // The headline goes on to say what the repair does, so it must name that harm.
+                // The headline also says what the repair does, so it must name that harm.
                 let needs_copy =
                     |it: &Finding| AdvisedAction::for_finding(it) == Some(AdvisedAction::Restore);
                 let mut named: Vec<_> = stated.iter().map(|(finding, _)| *finding).collect();

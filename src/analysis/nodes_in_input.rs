@@ -1,6 +1,6 @@
 //! Compares the nodes whose stores or summary files are all in one input.
 
-use super::summary_files::{read_summaries, read_summary, summary_files};
+use super::summary_files::{read_expanded_summaries, read_summary, summary_files};
 use super::{Analysis, ClusterNode};
 use crate::broker::RecoveryOptions;
 use crate::cluster::compare_peers;
@@ -22,12 +22,19 @@ pub fn open_nodes_and_summaries(
     options: &RecoveryOptions,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<StoresAndSummaries> {
+    let (expanded, analyses) = open_nodes(files, options, progress);
+    Ok((analyses, read_expanded_summaries(&expanded)?))
+}
+
+/// Returns `files` with their archives expanded, and the nodes among them.
+fn open_nodes(
+    files: Store,
+    options: &RecoveryOptions,
+    progress: &mut dyn FnMut(Progress),
+) -> (Store, Vec<(String, Analysis)>) {
     let (expanded, findings) = SUPPORTED.expand_archives(files, progress);
     let nodes = SUPPORTED.open_expanded_nodes(&expanded, &findings, options);
-    Ok((
-        Analysis::of_nodes(nodes, options),
-        read_summaries(expanded)?,
-    ))
+    (expanded, Analysis::of_nodes(nodes, options))
 }
 
 /// Compares the stores and the summaries among `files`, with each node's own problems.
@@ -36,10 +43,8 @@ pub(crate) fn compare_nodes_in(
     options: &RecoveryOptions,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<ReplicaComparison> {
-    let (expanded, findings) = SUPPORTED.expand_archives(files.clone(), progress);
+    let (expanded, mut analyses) = open_nodes(files.clone(), options, progress);
     let mut summaries = files_named_as_summaries(&expanded);
-    let nodes = SUPPORTED.open_expanded_nodes(&expanded, &findings, options);
-    let mut analyses = Analysis::of_nodes(nodes, options);
     if analyses.is_empty() {
         let analysis = Analysis::from_files(files.clone(), options, progress).map_err(|why| {
             Explanation::new(

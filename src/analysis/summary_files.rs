@@ -17,11 +17,15 @@ const MAX_DEPTH: usize = 2;
 /// Returns the summaries among `files`. Beside a store they are known by their names, because a
 /// look into each of its files would be slow.
 pub fn read_summaries(files: Store) -> Result<Vec<Saved>> {
-    let (files, _) = SUPPORTED.expand_archives(files, &mut drop);
-    let found = if SUPPORTED.store_folders(&files).is_empty() {
-        files_that_begin_as_summaries(&files)
+    read_expanded_summaries(&SUPPORTED.expand_archives(files, &mut drop).0)
+}
+
+/// Like [`read_summaries`], for files whose archives are already expanded.
+pub(super) fn read_expanded_summaries(files: &Store) -> Result<Vec<Saved>> {
+    let found = if SUPPORTED.store_folders(files).is_empty() {
+        files_that_begin_as_summaries(files)
     } else {
-        files_named_as_summaries(&files)
+        files_named_as_summaries(files)
     };
     found.iter().map(read_summary).collect()
 }

@@ -69,6 +69,8 @@ struct RetentionDeletionTotals {
     /// longer than the partition's retention time.
     first_emptied: Option<StorePath>,
     first_partition: Option<StorePath>,
+    /// The partitions whose retention time is set by their topic or dynamically.
+    with_own_retention: Vec<StorePath>,
 }
 
 /// Returns the files that retention deletes if it runs at `now_ms`, in Unix milliseconds, and a
@@ -90,17 +92,13 @@ pub(crate) fn predict_retention_deletions(
     let idle_ms = (last_write_timestamp(&mut broker, partitions.clone(), i64::MAX))
         .max(loaded.last_metadata_ms)
         .map(|last_write| now_ms.saturating_sub(last_write));
-    let (mut totals, mut with_own_retention) = (RetentionDeletionTotals::default(), Vec::new());
+    let mut totals = RetentionDeletionTotals::default();
     for partition in partitions {
         let retention = loaded.settings.retention(&partition.name.topic);
         let expired = expired_segments(&mut broker, partition, retention, now_ms);
         let is_emptied_by_idling =
             exceeds_retention_time(idle_ms, retention) && loses_all_records(partition, &expired);
-        let counted = totals.partitions;
         totals.add_partition(&mut broker, partition, &expired, is_emptied_by_idling);
-        if totals.partitions > counted && retention.is_ms_overridden {
-            with_own_retention.push(&partition.dir);
-        }
         for segment in expired {
             forecast
                 .files
@@ -113,12 +111,14 @@ pub(crate) fn predict_retention_deletions(
                 .facts
                 .extend(facts! { instead = Fact::word(format!("{key}={value}")) });
         }
-        finding.facts.extend(match with_own_retention.as_slice() {
-            [first, ..] => facts! { own = with_own_retention.len(), own_path = *first },
-            // Only the metadata log has the topics' settings.
-            [] if loaded.last_metadata_ms.is_some() => facts! {},
-            [] => facts! { caveat = Fact::word("retention.topics-unknown") },
-        });
+        finding
+            .facts
+            .extend(match totals.with_own_retention.as_slice() {
+                all @ [first, ..] => facts! { own = all.len(), own_path = first },
+                // Only the metadata log has the topics' settings.
+                [] if loaded.last_metadata_ms.is_some() => facts! {},
+                [] => facts! { caveat = Fact::word("retention.topics-unknown") },
+            });
         let empties_partition = totals.first_emptied.is_some();
         forecast.add_finding(finding, empties_partition);
     }
@@ -300,6 +300,9 @@ impl RetentionDeletionTotals {
         }
         self.first_partition
             .get_or_insert_with(|| partition.dir.clone());
+        if (broker.settings.retention(&partition.name.topic)).is_ms_overridden {
+            self.with_own_retention.push(partition.dir.clone());
+        }
         if is_emptied_by_idling {
             self.first_emptied
                 .get_or_insert_with(|| partition.dir.clone());

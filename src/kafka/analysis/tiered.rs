@@ -106,12 +106,13 @@ pub(crate) fn find_lost_epochs(
     let remote_logs = read_remote_logs(store)?;
     let doubt = affected
         .iter()
-        .find_map(|(log, offsets, covered_from, path)| {
+        .filter(|(log, ..)| !remote_logs.contains_key(&log.dir))
+        .find_map(|(_, offsets, covered_from, path)| {
             let from = covered_from.filter(|from| *from < offsets.end)?;
             let facts = facts! { path = path, start = offsets.start, offset = from };
             let place = Some(Location::whole(path, 0));
             let note = Finding::new(ids::K_TIERED_EPOCHS_LATE, Severity::Info, place, facts);
-            (!remote_logs.contains_key(&log.dir)).then(|| note.into_history())
+            Some(note.into_history())
         });
     let findings = affected
         .into_iter()

@@ -3,8 +3,7 @@
 use super::commands::unclean_election;
 use super::words::{ClusterWords, repair_command};
 use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
-use crate::collections::SortedMap;
-use crate::collections::SortedSet;
+use crate::collections::{SortedMap, SortedSet};
 use crate::contents::replicas::{IdentityKind, Refusal};
 use crate::facts;
 use crate::language::{Sentence, keys};
@@ -14,7 +13,6 @@ use crate::model::finding::FindingRole;
 use crate::view_model::summary::{
     DescribedStep, OpenQuestion, OtherAnswer, ShellCommand, step, steps_for_findings,
 };
-use std::collections::BTreeSet;
 
 impl ClusterWords<'_> {
     /// Returns what to do. Each step assumes that those before it were done.
@@ -26,7 +24,7 @@ impl ClusterWords<'_> {
             .flat_map(|(index, problem)| self.steps_by_hand(index, problem))
             .collect();
         let is_blocked = self.diagnosis.needs(Need::Obstacle);
-        let own = Some(self.steps_on_single_nodes()).filter(|_| !is_blocked);
+        let own = (!is_blocked).then(|| self.steps_on_single_nodes());
         // A repair must not rest on a node that was analysed only in part.
         let (first, later): (Vec<_>, _) =
             (own.into_iter().flatten()).partition(|it| self.completes_input(it));
@@ -150,7 +148,7 @@ impl ClusterWords<'_> {
 
     /// Returns one step for each precaution, with all nodes that need it.
     fn precautions(&self) -> Vec<DescribedStep> {
-        let mut by_text: SortedMap<&str, (Vec<usize>, BTreeSet<usize>)> = SortedMap::new();
+        let mut by_text: SortedMap<&str, (Vec<usize>, SortedSet<usize>)> = SortedMap::new();
         for (index, problem) in self.diagnosis.problems.iter().enumerate() {
             if let Some(text) = self.precaution_for(problem) {
                 let (problems, nodes) = by_text.entry(text).or_default();

@@ -1,6 +1,6 @@
 //! The conditions under which the advice holds, and what it does not cover.
 
-use super::headline::unsimulated_features;
+use super::headline::is_only_unsimulated;
 use super::{SummaryContext, basis, join_sentences};
 use crate::advice::AdvisedStep;
 use crate::facts;
@@ -23,7 +23,7 @@ pub(super) fn advice_conditions(context: &SummaryContext<'_>) -> Vec<Sentence> {
     if problems.all(|it| it.finding_with_role(FindingRole::LacksOlderFiles).is_none()) {
         conditions.push(advice_to_copy_older_files(outcome, language));
     }
-    if context.diagnosis.is_limited() && unsimulated_features(context).is_none()
+    if context.diagnosis.is_limited() && !is_only_unsimulated(context)
         || outcome.is_limited() && context.diagnosis.action() == AdvisedAction::Start
     {
         conditions.push(describe_unchecked_parts(outcome, language));

@@ -5,7 +5,6 @@ use crate::advice::{AdvisedStep, AllClear, Headline, Ledger, Objection, RepairEf
 use crate::facts;
 use crate::language::{FindingText, Sentence, keys};
 use crate::model::Finding;
-use crate::model::effect::Cure;
 use crate::model::harm::Harm;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::losses::LossCount;
@@ -169,13 +168,14 @@ fn action_and_reason(context: &SummaryContext<'_>) -> (Tone, Sentence) {
 
 fn no_advice_headline(context: &SummaryContext<'_>) -> Sentence {
     // An absent file that decides has a headline of its own, which states the condition.
-    let limits = context.diagnosis.limits();
-    let mut absent = limits.filter(|limit| limit.has_cure(Cure::ProvideFiles));
+    let mut absent = context.limits_of_input();
     if let Some(own) = absent.find_map(|it| context.finding_text(FindingText::WaitHeadline, it)) {
         return own;
     }
     let lost = context.lost_user_message_count();
-    match (context.outcome.end.kind, unsimulated_features(context)) {
+    let unsimulated =
+        is_only_unsimulated(context).then(|| unchecked_parts(context.outcome, context.language));
+    match (context.outcome.end.kind, unsimulated.flatten()) {
         (EndKind::Refused | EndKind::Hangs, _) => context.text(keys::SUMMARY_UNKNOWN_FAILS),
         (_, Some(what)) => context.sentence(keys::SUMMARY_UNSIMULATED, &facts! { what = what }),
         _ if lost > 0 => context.count_sentence(keys::SUMMARY_UNKNOWN_LOSES, lost),
@@ -184,16 +184,16 @@ fn no_advice_headline(context: &SummaryContext<'_>) -> Sentence {
     }
 }
 
-/// Names what is not simulated, if that is the only reason to give no advice, and the only cause.
-pub(super) fn unsimulated_features(context: &SummaryContext<'_>) -> Option<String> {
+/// Returns true if a feature that is not simulated is the only reason to give no advice, and the
+/// only cause. The headline then names it.
+pub(super) fn is_only_unsimulated(context: &SummaryContext<'_>) -> bool {
     let diagnosis = context.diagnosis;
     let mut causes = diagnosis.problems().iter().filter(|it| it.is_cause());
-    let applies = diagnosis.is_limited()
+    diagnosis.is_limited()
         && context.outcome.end.kind == EndKind::Started
         && context.lost_user_message_count() == 0
         && !context.lacks_files()
-        && causes.all(|cause| cause.findings.iter().any(|finding| finding.limits));
-    unchecked_parts(context.outcome, context.language).filter(|_| applies)
+        && causes.all(|cause| cause.findings.iter().any(|finding| finding.limits))
 }
 
 /// Names a harm that no count of lost messages includes.

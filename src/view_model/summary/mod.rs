@@ -512,10 +512,13 @@ impl<'r> SummaryContext<'r> {
         (is_uncertain && lost > 0).then_some(lost)
     }
 
-    /// Returns true if a more complete input would lift a limit of the result.
+    /// Returns the limits of the result that a more complete input would lift.
+    fn limits_of_input(&self) -> impl Iterator<Item = &Finding> {
+        (self.diagnosis.limits()).filter(|limit| limit.has_cure(Cure::ProvideFiles))
+    }
+
     fn lacks_files(&self) -> bool {
-        let mut limits = self.diagnosis.limits();
-        limits.any(|limit| limit.has_cure(Cure::ProvideFiles))
+        self.limits_of_input().next().is_some()
     }
 
     /// Counts the altered messages among [`Self::lost_user_message_count`].
