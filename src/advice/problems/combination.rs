@@ -376,7 +376,11 @@ impl Combination<'_> {
         let failures = self.indexes_where(|_, it| it.cause.kind == CauseKind::Failure);
         let best = self.plans.first();
         if self.outcome.end.beside {
-            self.give(failures.get(..1).unwrap_or(&[]), &Remedy::RemoveObstacle);
+            let is_repair = |remedy: &Remedy| matches!(remedy, Remedy::Repair { .. });
+            let unrepaired = self.indexes_where(|at, it| {
+                failures.first() == Some(&at) && !it.remedies.iter().any(is_repair)
+            });
+            self.give(&unrepaired, &Remedy::RemoveObstacle);
         } else if best.is_some_and(|plan| !plan.is_served()) {
             self.give(&failures, &Remedy::Unblock);
         }

@@ -30,6 +30,8 @@ pub(crate) const PARTITION_METADATA: &str = "partition.metadata";
 /// The folder that caches the indexes of tiered segments. It is not a partition.
 pub(crate) const REMOTE_INDEX_CACHE: &str = "remote-log-index-cache";
 
+/// The topic id of the KRaft metadata log (`Uuid.METADATA_TOPIC_ID`).
+pub(crate) const METADATA_TOPIC_ID: &str = "AAAAAAAAAAAAAAAAAAAAAQ";
 /// The topic name of the KRaft metadata log. The next four constants name that log's folder and the
 /// files in the folder.
 pub(crate) const METADATA_TOPIC: &str = "__cluster_metadata";

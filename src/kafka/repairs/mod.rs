@@ -74,6 +74,12 @@ pub(super) fn repair_for_loaded_broker(
         if LATE_CHECKPOINTS.iter().any(|(known, _)| *known == id) {
             corrupt.push(Edit::delete(place.file.clone()));
         }
+        if [ids::K_BOOTSTRAP_DAMAGED, ids::K_BOOTSTRAP_NO_LEVEL].contains(&id) {
+            // The file matters only until the metadata log has records of its own.
+            let has_run = ClusterImage::read_past_damage(store)?.is_some_and(|it| it.end > 0);
+            let edits = vec![Edit::delete(place.file.clone())];
+            return Ok(has_run.then(|| Repair::new(ids::REPAIR_FILE_AWAY, edits)));
+        }
         lost_epochs.extend((id == ids::K_TIERED_EPOCHS_LOST).then_some(&place.file));
         with_several_ids.extend((id == ids::K_TOPIC_IDS_DIFFER).then_some(&place.file));
     }
@@ -373,12 +379,17 @@ fn restore_topic_ids(store: &Store, policy: &ReleaseBehavior) -> Result<Option<R
     Ok((!edits.is_empty()).then(|| Repair::new(ids::REPAIR_TOPIC_ID_BACK, edits)))
 }
 
-/// Returns the topic id of each partition in the metadata log, by a name such as `orders-0`.
+/// Returns the topic id of the metadata log and of each partition in it, by a name such as
+/// `orders-0`.
 fn topic_ids(store: &Store) -> Result<BTreeMap<String, String>, ReadError> {
     let image = ClusterImage::read_past_damage(store)?;
     let partitions = image.iter().flat_map(ClusterImage::partitions);
     let ids = partitions.map(|(topic, id, number, _)| (format!("{topic}-{number}"), id.to_owned()));
-    Ok(ids.collect())
+    let own = (
+        layout::METADATA_DIR.to_owned(),
+        layout::METADATA_TOPIC_ID.to_owned(),
+    );
+    Ok(ids.chain([own]).collect())
 }
 
 /// Returns the right contents of the `partition.metadata` at `path`, from the metadata log's `ids`

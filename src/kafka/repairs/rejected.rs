@@ -40,6 +40,13 @@ pub(crate) fn repair_for_failed_startup(
     let Some(first) = rejected.first().map(|place| place.file.clone()) else {
         return repair_for_loaded_broker(store, options, outcome);
     };
+    if first.name() == layout::QUORUM_STATE
+        && NodeReplicationState::read(store, options).is_only_controller
+    {
+        // The only voter cannot vote for two nodes, and takes its epoch from the log.
+        let edits = vec![Edit::delete(first)];
+        return Ok(Some(Repair::new(ids::REPAIR_FILE_AWAY, edits)));
+    }
     if is_primary_metadata(&first) {
         let snapshot_repair = delete_dispensable_snapshots(store, &first)?;
         return Ok(snapshot_repair.or_else(|| delete_metadata_log_for_refetch(options)));
@@ -128,8 +135,8 @@ fn misnamed_like(store: &Store, rejected: &StorePath) -> Vec<StorePath> {
 /// Returns true for a file of the metadata log that the broker does not rebuild. The others are
 /// repaired as in any partition.
 fn is_primary_metadata(path: &StorePath) -> bool {
-    let is_derived =
-        layout::is_index_file_name(path.name()) || path.name() == layout::LEADER_EPOCHS;
+    let is_derived = layout::is_index_file_name(path.name())
+        || [layout::LEADER_EPOCHS, layout::PARTITION_METADATA].contains(&path.name());
     path.as_str().split('/').next() == Some(layout::METADATA_DIR) && !is_derived
 }
 

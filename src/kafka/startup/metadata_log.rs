@@ -17,7 +17,7 @@ use crate::collections::{SortedMap, SortedSet};
 use crate::facts;
 use crate::kafka::format::batch::{BatchHeader, HEADER_TO_MAGIC};
 use crate::kafka::format::layout::{
-    self, DirSuffix, PartitionDirName, RaftSnapshotName, SnapshotState,
+    self, DirSuffix, METADATA_TOPIC_ID, PartitionDirName, RaftSnapshotName, SnapshotState,
 };
 use crate::kafka::format::quorum_state::QuorumState;
 use crate::kafka::format::{legacy, metadata_record};
@@ -26,9 +26,6 @@ use crate::kafka::release::SupportedRelease;
 use crate::kafka::rules;
 use crate::model::{Facts, Location, Rule};
 use crate::store::{ReadAt, StorePath};
-
-/// The topic id of the metadata log (`Uuid.METADATA_TOPIC_ID`).
-const TOPIC_ID: &str = "AAAAAAAAAAAAAAAAAAAAAQ";
 
 /// The state from which the metadata log is loaded. Kafka ignores the clean shutdown file and the
 /// checkpoints for this log, so all its segments are always recovered.
@@ -111,10 +108,10 @@ impl StartupContext<'_> {
     fn ensure_metadata_topic_id(&mut self, log: &PartitionLog) -> StartupResult {
         let path = log.dir.join(layout::PARTITION_METADATA);
         match log.topic_id.as_deref() {
-            Some(TOPIC_ID) => Ok(()),
+            Some(METADATA_TOPIC_ID) => Ok(()),
             Some(_) => Err(refusal_exception(&rules::RAFT_TOPIC_ID, &path, facts! {})),
             None => {
-                let text = format!("version: 0\ntopic_id: {TOPIC_ID}");
+                let text = format!("version: 0\ntopic_id: {METADATA_TOPIC_ID}");
                 self.replace_file(&path, text.as_bytes())
             }
         }
