@@ -2,7 +2,7 @@
 //! notices none of this, and starts with an empty log in their place.
 
 use super::metadata::MetadataLoss;
-use crate::collections::Order;
+use crate::collections::{Order, SortedSet};
 use crate::facts;
 use crate::kafka::format::index::OFFSET_ENTRY;
 use crate::kafka::format::layout::{self, DirSuffix, SnapshotState};
@@ -83,11 +83,14 @@ impl AbsenceCheck<'_> {
         };
         let mut absent = expected.clone();
         absent.retain(|dir| !self.history.pending.contains(dir));
-        for dir in self
-            .store
-            .dirs()
-            .filter(|dir| !(dir.as_str().ends_with("-stray") && self.history.retired.contains(dir)))
-        {
+        // A stray folder has a finding of its own, if it holds records of the present topic.
+        let logs = self.partitions.iter().filter(|log| log.bytes > 0);
+        let with_records = SortedSet::from_iter(logs.map(|log| log.name.as_str()));
+        let stands_for_partition = |dir: &&StorePath| {
+            !dir.as_str().ends_with("-stray")
+                || with_records.contains(dir.as_str()) && !self.history.retired.contains(dir)
+        };
+        for dir in self.store.dirs().filter(stands_for_partition) {
             if let Some(name) = layout::parse_dir_name(dir.as_str(), &DirSuffix::ALL)
                 && name.mark != DirSuffix::Delete
             {
