@@ -2,7 +2,7 @@
 //! what the real broker did.
 
 use crate::support::aged::aged;
-use crate::support::incidents::{json, operation};
+use crate::support::incidents::{incident, json, operation};
 use crate::support::scratch::Scratch;
 use crate::support::steps::{assert_says, commands, run_printed_repair, screen};
 use std::fs;
@@ -105,6 +105,66 @@ fn a_coordinator_that_lacks_one_epoch_aborts_the_transaction() {
     assert_says(&store, &["producer 1 in pay-1 from offset 24"]);
     assert!(!screen(&store).contains("in pay-0 from"));
     assert_says(&with_version(store, "4.2.0"), &["pay-0 will hang"]);
+}
+
+/// On Kafka 4.1.1, `initTransactions` timed out until the producer had another id.
+#[test]
+fn a_producer_needs_a_new_id_if_its_coordinator_lacks_several_epochs() {
+    let store = operation("kafka-transaction-times-out", "k1");
+    assert!(!has_finding(&store, "k-producer-blocked"));
+    let log = store
+        .store
+        .join("d1/__transaction_state-1/00000000000000000000.log");
+    fs::write(&log, &fs::read(&log).unwrap()[..600]).unwrap();
+    assert!(has_finding(&store, "k-producer-blocked"));
+    assert_says(
+        &store,
+        &["Give a new transactional.id to the producer that now uses payer-a."],
+    );
+}
+
+#[test]
+fn a_damaged_file_that_the_only_controller_can_do_without_is_repaired() {
+    for name in [
+        "__cluster_metadata-0/quorum-state",
+        "__cluster_metadata-0/partition.metadata",
+        "replication-offset-checkpoint",
+        "bootstrap.checkpoint",
+    ] {
+        let store = incident("kafka-killed").with("--replicas 1");
+        let before = status(&store);
+        let file = store.store.join(name);
+        fs::write(&file, vec![0; fs::read(&file).unwrap().len()]).unwrap();
+        assert_says(&store, &["startup would fail. A repair prevents that."]);
+        assert!(run_printed_repair(&store), "{name}");
+        assert_eq!(status(&store), before, "{name}");
+    }
+}
+
+/// Without its vote, a controller could help to elect a second leader.
+#[test]
+fn no_repair_deletes_the_vote_of_one_of_several_controllers() {
+    let store = incident("kafka-replica-1-intact");
+    fs::write(
+        store.store.join("__cluster_metadata-0/quorum-state"),
+        [0; 80],
+    )
+    .unwrap();
+    assert_says(&store, &["quorum-state cannot be read", "loses its vote"]);
+    assert!(!run_printed_repair(&store));
+}
+
+/// A failed startup had set the emptied folder aside. The group then skipped 15 new records.
+#[test]
+fn an_empty_stray_folder_does_not_stand_for_its_partition() {
+    let store = incident("kafka-killed").with("--replicas 1");
+    fs::remove_dir_all(store.store.join("orders-1")).unwrap();
+    let stray = store
+        .store
+        .join("orders-1.feaeb0d6f2544df1a00e17432e7e53d8-stray");
+    fs::create_dir(&stray).unwrap();
+    fs::write(stray.join("00000000000000000000.log"), "").unwrap();
+    assert!(has_finding(&store, "k-partitions-absent"));
 }
 
 /// After formatting, the node elected nobody. With its old directory ID, it started.

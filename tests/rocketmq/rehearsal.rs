@@ -178,6 +178,16 @@ fn entries_that_a_light_queue_lacks_are_counted() {
     assert_says(&store, &["%LMQ%box/0 loses at least 8 messages"]);
 }
 
+/// RocketMQ 5.3.3 served none of that queue's 40 messages.
+#[test]
+fn light_queues_need_their_setting() {
+    let store = only_copy("light-queue-older");
+    assert!(!reports(&store, "light-queues-disabled"));
+    let store = store.with("--set enableLmq=false");
+    assert!(reports(&store, "light-queues-disabled"));
+    assert_says(&store, &["Set enableLmq=true"]);
+}
+
 #[test]
 fn lost_groups_are_created_again_if_the_broker_does_not_create_them() {
     let store = only_copy("delayed-copies-lost").with("--backup none");

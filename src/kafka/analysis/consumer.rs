@@ -68,6 +68,8 @@ pub(crate) struct ServedPartition {
     pub producer_offsets: SortedMap<i64, i64>,
     /// The time of each producer's last marker, if that is known.
     pub last_markers_ms: SortedMap<i64, i64>,
+    /// The epoch of each producer that has had a transaction here.
+    pub transaction_epochs: SortedMap<i64, i16>,
     pub replication: ReplicationRole,
     /// The start offset of each leader epoch.
     pub epochs: BTreeMap<i32, i64>,
@@ -136,6 +138,14 @@ fn last_markers_of_producers(log: &PartitionLog) -> SortedMap<i64, i64> {
     let producers = log.producers.by_id().into_iter();
     producers
         .filter_map(|(id, entry)| Some((id, entry.last_marker_ms?)))
+        .collect()
+}
+
+fn epochs_of_transactional_producers(log: &PartitionLog) -> SortedMap<i64, i16> {
+    let producers = log.producers.by_id().into_iter();
+    producers
+        .filter(|(_, entry)| entry.coordinator_epoch >= 0 || entry.txn_first_offset.is_some())
+        .map(|(id, entry)| (id, entry.epoch))
         .collect()
 }
 
@@ -215,6 +225,7 @@ impl LoadedBroker {
             open_transactions: OpenTransaction::list_for_partition(log),
             producer_offsets: last_offsets_of_producers(log),
             last_markers_ms: last_markers_of_producers(log),
+            transaction_epochs: epochs_of_transactional_producers(log),
             replication: replicas.partition_replication(&log.dir),
             epochs: log.epochs.entries.iter().copied().collect(),
             is_stray: is_stray(&log.dir),

@@ -5,7 +5,9 @@ use super::consumer::{LoadedBroker, OpenTransaction};
 use super::intact_batches::for_each_intact_record;
 use crate::collections::SortedMap;
 use crate::kafka::format::layout::{self, PartitionDirName};
-use crate::kafka::format::transaction_record::{self, TransactionRecord, TransactionStatus};
+use crate::kafka::format::transaction_record::{
+    TransactionRecord, TransactionStatus, decode_transaction_record, decode_transactional_id,
+};
 use crate::store::{ReadError, Store};
 use std::cell::OnceCell;
 
@@ -78,8 +80,15 @@ impl TransactionDecision {
 /// transaction in doubt.
 pub(crate) struct TransactionCoordinatorLog<'s> {
     store: &'s Store,
+    contents: OnceCell<Result<Contents, ReadError>>,
+}
+
+#[derive(Default)]
+struct Contents {
     /// Each producer's transactions in order.
-    producers: OnceCell<Result<SortedMap<i64, Vec<TransactionDecision>>, ReadError>>,
+    transactions: SortedMap<i64, Vec<TransactionDecision>>,
+    /// The current producer of each transactional id.
+    producers: SortedMap<String, i64>,
 }
 
 impl<'s> TransactionCoordinatorLog<'s> {
@@ -87,8 +96,18 @@ impl<'s> TransactionCoordinatorLog<'s> {
     pub fn new(store: &'s Store) -> Self {
         Self {
             store,
-            producers: OnceCell::new(),
+            contents: OnceCell::new(),
         }
+    }
+
+    fn contents(&self) -> Result<&Contents, ReadError> {
+        let contents = self.contents.get_or_init(|| read_contents(self.store));
+        contents.as_ref().map_err(Clone::clone)
+    }
+
+    /// Returns the current producer of each transactional id.
+    pub fn producers(&self) -> Result<&SortedMap<String, i64>, ReadError> {
+        Ok(&self.contents()?.producers)
     }
 
     /// Returns a producer's transactions in order, or `None` if this node does not know the
@@ -97,14 +116,8 @@ impl<'s> TransactionCoordinatorLog<'s> {
         &self,
         producer: i64,
     ) -> Result<Option<&[TransactionDecision]>, ReadError> {
-        let producers = self
-            .producers
-            .get_or_init(|| read_transaction_decisions(self.store));
-        Ok(producers
-            .as_ref()
-            .map_err(Clone::clone)?
-            .get(&producer)
-            .map(Vec::as_slice))
+        let transactions = self.contents()?.transactions.get(&producer);
+        Ok(transactions.map(Vec::as_slice))
     }
 
     /// Returns the coordinator's record of the transaction that contains a batch with the timestamp
@@ -191,18 +204,23 @@ fn transaction_after_marker<'t>(
     transactions.find(|decision| decision.decided_ms > marker_ms)
 }
 
-/// Returns the transactions of each producer, from the intact batches of `__transaction_state`.
-fn read_transaction_decisions(
-    store: &Store,
-) -> Result<SortedMap<i64, Vec<TransactionDecision>>, ReadError> {
-    let mut producers: SortedMap<i64, Vec<TransactionDecision>> = SortedMap::new();
+/// Reads the intact batches of `__transaction_state`.
+fn read_contents(store: &Store) -> Result<Contents, ReadError> {
+    let mut contents = Contents::default();
     for_each_intact_record(store, layout::TRANSACTIONS_TOPIC, &mut |_, record| {
-        let value = record.value.as_deref();
-        if let Some(record) = value.and_then(transaction_record::decode_transaction_record) {
-            apply_transaction_state_record(producers.entry(record.producer).or_default(), record);
+        let id = record.key.as_deref().and_then(decode_transactional_id);
+        let state = record.value.as_deref().and_then(decode_transaction_record);
+        match (id, &state) {
+            (Some(id), Some(state)) => _ = contents.producers.insert(id, state.producer),
+            (Some(id), None) => _ = contents.producers.remove(&id),
+            (None, _) => {}
+        }
+        if let Some(state) = state {
+            let transactions = contents.transactions.entry(state.producer).or_default();
+            apply_transaction_state_record(transactions, state);
         }
     })?;
-    Ok(producers)
+    Ok(contents)
 }
 
 /// Updates a producer's last transaction from `record`, or appends the one that `record` begins.

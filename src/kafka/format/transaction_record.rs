@@ -1,4 +1,5 @@
-//! The value of a record in `__transaction_state`.
+//! A record in `__transaction_state`. Its key is a version and the transactional id, and this is
+//! its value:
 //!
 //! | field | type |
 //! |---|---|
@@ -16,6 +17,7 @@
 use super::schema::{self, Field, FieldType, Version};
 use crate::decode::Cursor;
 
+const KEY: &[Field] = &[Field::new("id", FieldType::Text)];
 const TOPIC: &[Field] = &[
     Field::new("topic", FieldType::Text),
     Field::new("partitions", FieldType::List(&FieldType::Int)),
@@ -74,6 +76,14 @@ pub(crate) struct TransactionRecord {
     pub partitions: Vec<(String, i32)>,
     pub updated_ms: i64,
     pub started_ms: i64,
+}
+
+/// Returns the transactional id in a record's key.
+pub(crate) fn decode_transactional_id(key: &[u8]) -> Option<String> {
+    let mut cursor = Cursor::whole(key);
+    let version = cursor.i16().ok().filter(|version| *version == 0)?;
+    let members = schema::read_struct(&mut cursor, KEY, Version::plain(version)).ok()?;
+    Some(schema::text(&members, "id")?.to_owned())
 }
 
 /// Decodes a record's value. Returns `None` if it is incomplete or has an unknown version.

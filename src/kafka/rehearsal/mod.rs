@@ -8,18 +8,20 @@
 //! | fetch | a batch cannot be decoded | `UnifiedLog#read`, the client's `CompletedFetch` | `fetch` |
 //! | `read_committed` fetch | no marker will end an open transaction | `TransactionCoordinator#abortTimedOutTransactions`, `ProducerAppendInfo#checkProducerEpoch` | `transactions` |
 //! | `read_committed` fetch | the coordinator aborts a transaction that had committed | `TransactionCoordinator#abortTimedOutTransactions` | `transactions` |
+//! | transactional producer | its coordinator has an older epoch than a partition | `ProducerAppendInfo#checkProducerEpoch`, `TransactionMarkerRequestCompletionHandler#onComplete` | `producers` |
 //! | group | its coordinator cannot load, or its offset is out of range | `GroupMetadataManager#doLoadGroup`, `CoordinatorLoaderImpl#load` | `groups` |
 //! | group | its partition is created again without records | `Partition#createLogIfNotExists` | `groups` |
 
 mod fetch;
 mod groups;
+mod producers;
 mod route;
 mod transactions;
 
 pub(super) use fetch::{count_blocking_locations, damage_positions, is_decodable};
 pub(super) use groups::{may_stop_a_group, resume_groups};
 
-use super::analysis::consumer::LoadedBroker;
+use super::analysis::consumer::{LoadedBroker, ServedPartition};
 use crate::broker::RecoveryResult;
 use crate::model::Finding;
 use crate::model::result::outcome::EndKind;
@@ -38,7 +40,8 @@ pub(super) fn stalled_readers(
         return Ok(Vec::new());
     };
     let mut findings = route::conflicting_id_findings(store, loaded);
-    if (loaded.partitions.iter()).any(|log| !log.open_transactions.is_empty()) {
+    let has_transactions = |log: &ServedPartition| !log.transaction_epochs.is_empty();
+    if loaded.partitions.iter().any(has_transactions) {
         findings.extend(transactions::transaction_findings(
             store,
             &stage.after.to_store(),

@@ -7,6 +7,7 @@
 //!
 //! A coordinator that has lost only its decision does end the transaction, but always aborts it.
 
+use super::producers::blocked_producers_finding;
 use crate::collections::SortedSet;
 use crate::facts;
 use crate::kafka::analysis::consumer::{LoadedBroker, OpenTransaction, ServedPartition};
@@ -20,8 +21,8 @@ use crate::model::result::partition::PartitionFate;
 use crate::model::{Fact, Finding, Hazard, Location, Severity};
 use crate::store::{ReadError, Store};
 
-/// Returns one finding for each transaction that hangs, or whose commit is undone. `recovered` is
-/// the directory after startup.
+/// Returns one finding for each transaction that hangs, or whose commit is undone, and one for the
+/// blocked producers. `recovered` is the directory after startup.
 pub(super) fn transaction_findings(
     original: &Store,
     recovered: &Store,
@@ -58,6 +59,7 @@ pub(super) fn transaction_findings(
             }
         }
     }
+    findings.extend(blocked_producers_finding(&coordinator_after, loaded)?);
     Ok(findings)
 }
 

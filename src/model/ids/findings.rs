@@ -217,6 +217,7 @@ findings! {
         pub(crate) DELAY_OFFSET_STUCK = "delay-offset-stuck",
         pub(crate) DELAY_OFFSET_UNSET = "delay-offset-unset" in CommittedOffsets,
         pub(crate) LIGHT_QUEUE_GAP = "light-queue-gap",
+        pub(crate) LIGHT_QUEUES_DISABLED = "light-queues-disabled",
         pub(crate) TIMER_DISABLED = "timer-disabled" in Timer,
         pub(crate) TIMER_AHEAD = "timer-ahead" in Timer,
     }
@@ -379,6 +380,9 @@ findings! {
     }
     [Running, FailedWrites, Guessed, Configure] {
         pub(crate) K_PADDING_NEEDS_LIMIT = "k-padding-needs-limit",
+    }
+    [Running, FailedWrites, Measured, AfterStartup] {
+        pub(crate) K_PRODUCER_BLOCKED = "k-producer-blocked" as FollowsLoss,
     }
     [Running, FailedWrites, Measured, FreeSpace] {
         pub(crate) DISK_WRITE_LIMIT = "disk-write-limit" as FullDisk,

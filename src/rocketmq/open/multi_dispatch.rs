@@ -14,14 +14,20 @@ use crate::rocketmq::format::{layout, topics};
 use crate::rocketmq::ids;
 use crate::store::{ReadError, Store, StorePath};
 
-const SETTINGS: [&str; 2] = ["enableLmq", "enableMultiDispatch"];
+const LIGHT_QUEUES: &str = "enableLmq";
+const SETTINGS: [&str; 2] = [LIGHT_QUEUES, "enableMultiDispatch"];
+
+fn first_light_queue(store: &Store) -> Option<StorePath> {
+    let queues = layout::consume_queue_dir();
+    let mut folders = store.list(&queues).into_iter().flatten();
+    let light = folders.find(|folder| topics::is_light_queue(&folder.name))?;
+    Some(queues.join(&light.name))
+}
 
 /// Returns a file or folder which shows that the broker has dispatched messages in this way.
 pub(crate) fn find_evidence(store: &Store) -> Result<Option<StorePath>, ReadError> {
-    let queues = layout::consume_queue_dir();
-    let mut folders = store.list(&queues).into_iter().flatten();
-    if let Some(light) = folders.find(|folder| topics::is_light_queue(&folder.name)) {
-        return Ok(Some(queues.join(&light.name)));
+    if let Some(light) = first_light_queue(store) {
+        return Ok(Some(light));
     }
     let offsets = layout::config_dir().join(layout::LMQ_CONSUMER_OFFSETS);
     if store.get(&offsets).is_some() {
@@ -32,21 +38,22 @@ pub(crate) fn find_evidence(store: &Store) -> Result<Option<StorePath>, ReadErro
     Ok(dispatched.map(|(_, location)| location.file))
 }
 
-/// Limits the result for a store with such queues. A setting takes precedence: an enabled one has
-/// its own finding, and a broker with a disabled one loads these queues like any other.
+/// Limits the result for a store with such queues. An enabled setting has its own finding, and a
+/// broker whose settings turn the queues off loads them like any other, but serves them to nobody.
 pub(crate) fn finding(
     store: &Store,
     options: &RecoveryOptions,
 ) -> Result<Option<Finding>, ReadError> {
-    if SETTINGS
-        .iter()
-        .any(|key| options.settings.contains_key(*key))
-    {
-        return Ok(None);
-    }
-    Ok(find_evidence(store)?.map(|path| {
+    let about = |id, path: StorePath| {
         let place = Some(Location::whole(&path, 0));
-        let facts = facts! { path = &path };
-        Finding::new(ids::MULTI_DISPATCH, Severity::Warning, place, facts).limiting()
-    }))
+        Finding::new(id, Severity::Warning, place, facts! { path = &path })
+    };
+    let is_set = |key: &&str| options.settings.contains_key(*key);
+    if !SETTINGS.iter().any(is_set) {
+        return Ok(find_evidence(store)?.map(|path| about(ids::MULTI_DISPATCH, path).limiting()));
+    }
+    let setting = options.settings.get(LIGHT_QUEUES);
+    let are_served = setting.is_some_and(|value| value.trim().eq_ignore_ascii_case("true"));
+    let unserved = first_light_queue(store).filter(|_| !are_served);
+    Ok(unserved.map(|path| about(ids::LIGHT_QUEUES_DISABLED, path)))
 }
