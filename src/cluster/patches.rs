@@ -130,6 +130,7 @@ impl LogPlan {
             .map(|slot| slot.run.offset.saturating_sub_unsigned(slot.hole)..slot.run.offset)
             .collect();
         self.result.is_internal = log.copies.iter().any(|copy| copy.log.is_internal);
+        self.result.is_compacted = log.compacted_to() > 0;
         self.result.is_ambiguous = history
             .slots
             .values()

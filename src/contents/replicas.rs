@@ -206,6 +206,9 @@ pub struct LogRepair {
     /// True if the log holds the broker's own records.
     #[serde(rename = "internal")]
     pub is_internal: bool,
+    /// True if a node has compacted the log. A copy may then rightly lack entries of that part.
+    #[serde(default, rename = "compacted")]
+    pub is_compacted: bool,
     /// The most messages that the repair saves, if a copy that lacks entries can come to lead.
     pub at_risk: Option<u64>,
     /// The nodes that receive entries, and the size of those.

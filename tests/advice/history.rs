@@ -288,6 +288,11 @@ fn replicas_allows_for_compaction_and_names_what_it_did_not_compare() {
     let compacted = compare("kafka-replicas-cleaner-n", [1, 2, 3]);
     // The nodes lag each other, so a shorter one could be elected. But each would catch up.
     assert_eq!(compacted["advice"]["action"], "repair");
+    assert!(
+        compacted["advice"]["sentence"]
+            .to_string()
+            .contains("only checked for damage")
+    );
     for log in compacted["logs"].as_array().unwrap() {
         let mut copies = log["nodes"].as_array().unwrap().iter();
         assert!(copies.all(|copy| copy["catchesUp"] == true), "{log}");

@@ -314,6 +314,12 @@ impl ClusterWords<'_> {
                 logs(|log| log.compared_from.is_some()),
             ),
             (
+                keys::CLUSTER_NOTE_COMPACTED,
+                logs(|log| {
+                    log.repair.is_compacted && !log.repair.is_internal && log.nodes.len() > 1
+                }),
+            ),
+            (
                 keys::CLUSTER_NOTE_ESTIMATED,
                 logs(|log| log.estimated && !log.metadata),
             ),
