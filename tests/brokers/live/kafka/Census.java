@@ -68,14 +68,24 @@ final class Census {
         if (!partitions.contains(partition)) {
             return;
         }
-        var producer = Clients.producer(Map.of("transactional.id", "pay", "max.block.ms", 20_000));
+        if (failureOfTransaction("pay", partition) != null) {
+            KafkaException error = failureOfTransaction("pay-2", partition);
+            events.write("blocked", partition + (error == null
+                ? " needs a new transactional.id" : " takes no transaction: " + error));
+        }
+    }
+
+    /** Returns null if the transaction commits. */
+    private static KafkaException failureOfTransaction(String id, TopicPartition partition) {
+        var producer = Clients.producer(Map.of("transactional.id", id, "max.block.ms", 20_000));
         try {
             producer.initTransactions();
             producer.beginTransaction();
             producer.send(new ProducerRecord<>(partition.topic(), 0, "probe", new byte[1]));
             producer.commitTransaction();
+            return null;
         } catch (KafkaException error) {
-            events.write("blocked", partition + " takes no transaction: " + error);
+            return error;
         } finally {
             producer.close(Duration.ZERO);
         }

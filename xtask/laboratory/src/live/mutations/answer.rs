@@ -51,6 +51,12 @@ impl Answer {
         matches!(&*self.action, "repair" | "restore" | "configure")
     }
 
+    /// Returns true if the advice is to compare all nodes, in case they all went down.
+    pub fn refers_to_other_nodes(&self) -> bool {
+        let sentence = self.json["advice"]["sentence"].as_str();
+        sentence.is_some_and(|text| text.contains("storescope replicas"))
+    }
+
     /// Returns false for `unknown` and for a refusal, which advise nothing.
     pub fn advises(&self) -> bool {
         self.holds_back() || self.action == "start"

@@ -243,6 +243,13 @@ impl<'a> Batch<'a> {
     ) -> Result<String> {
         let run = folder.join("run");
         let files = host::copy_nodes(self.design, &experiment.settings, &folder.join(GIVEN), &run)?;
+        let mut tool_commands = Vec::new();
+        // All nodes of a trial go down together.
+        let nodes = 0..self.design.setup.nodes();
+        if nodes.len() > 1 && answer.refers_to_other_nodes() {
+            let all = Vec::from_iter(nodes.map(|node| cluster::store_of(&run, node)));
+            tool_commands = Followed::steps_for_all_nodes(&self.informed(&all), &run)?;
+        }
         let stores = self.stores_in(&run, experiment);
         let mut storescope = self.informed(&stores);
         // The operator knows that an absent file was not merely left out of a copy.
@@ -253,7 +260,8 @@ impl<'a> Batch<'a> {
         let Some(followed) = followed else {
             return Ok(BY_HAND.into());
         };
-        let harm = self.read_everything(experiment, &files, &followed.tool_commands, &run)?;
+        tool_commands.extend_from_slice(&followed.tool_commands);
+        let harm = self.read_everything(experiment, &files, &tool_commands, &run)?;
         if answer.is_all_clear && !harm.serious.is_empty() {
             failures.push("false all-clear".into());
         }

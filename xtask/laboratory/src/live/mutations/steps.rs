@@ -3,7 +3,7 @@
 use super::{Answer, census::Harm};
 use crate::{
     Result,
-    live::{admin, files, prediction::Storescope},
+    live::{admin, cluster_advice::ClusterAdvice, files, prediction::Storescope},
 };
 use std::{fs, io::Write, path::Path, process::Command};
 
@@ -22,6 +22,8 @@ const UNCOUNTED_LOSSES: [&str; 7] = [
     "missing from the end of",
 ];
 const STALLS: [&str; 4] = ["stuck", " hang", "will stop", "will block"];
+/// Both the step and the probe that needed it have these words.
+const NEW_PRODUCER: &str = "a new transactional.id";
 
 /// What an operator has done and read by the time of the startup.
 #[derive(Default)]
@@ -32,6 +34,7 @@ pub struct Followed {
     counted_losses: u64,
     has_uncounted_loss: bool,
     has_stall: bool,
+    renames_producer: bool,
 }
 
 impl Followed {
@@ -75,6 +78,24 @@ impl Followed {
         Ok(None)
     }
 
+    /// Compares the nodes that `storescope` is given, and runs the printed exports and the repair.
+    /// Returns the commands of the broker's own tools.
+    pub fn steps_for_all_nodes(storescope: &Storescope, folder: &Path) -> Result<Vec<String>> {
+        let folder = folder.join("all-nodes");
+        files::recreate(&folder)?;
+        let printed = storescope.call("replicas", &["--json"])?;
+        fs::write(folder.join("answer.json"), &printed)?;
+        let advice: ClusterAdvice = serde_json::from_str(&printed)?;
+        for arguments in advice.export_commands().chain(advice.repair_command()) {
+            run(
+                storescope.program,
+                &format!("storescope {arguments}"),
+                &folder,
+            )?;
+        }
+        Ok(advice.tool_commands())
+    }
+
     fn read(&mut self, answer: &Answer) {
         let problems = answer.json["problems"].as_array().into_iter().flatten();
         let lost = problems.clone().map(|problem| &problem["lost"]["advised"]);
@@ -83,6 +104,7 @@ impl Followed {
         let text: String = sentences.map(|part| part["sentence"].to_string()).collect();
         let has_any = |words: &[&str]| words.iter().any(|word| text.contains(word));
         self.has_uncounted_loss |= has_any(&UNCOUNTED_LOSSES);
+        self.renames_producer = text.contains(NEW_PRODUCER);
         self.has_stall = has_any(&STALLS) && !text.contains("prevents that");
     }
 
@@ -107,6 +129,7 @@ impl Followed {
             unstated.push("a group skips new messages".into());
         }
         let blocked = harm.blocked.iter();
+        let blocked = blocked.filter(|why| !(self.renames_producer && why.contains(NEW_PRODUCER)));
         let blocked = blocked.filter(|why| !self.has_stall || *why == super::BROKER_FAILS);
         unstated.extend(blocked.map(|why| format!("not stated: {why}")));
         unstated
