@@ -120,6 +120,9 @@ pub struct QuorumCopy {
     /// The epoch of the last record, and that of the last election.
     pub(crate) log_epoch: i64,
     pub(crate) election_epoch: i64,
+    /// The ID of the voter that this node last followed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) leader: Option<String>,
     /// The size of each file that another node would need, by its path.
     pub(crate) files: BTreeMap<String, u64>,
 }

@@ -112,8 +112,12 @@ impl<'s> WipedQuorum<'s> {
         let is_minority = !is_majority(voters.len().saturating_add(absent));
         // With another directory ID, a voter would stay an observer until a repair restores it.
         let is_dynamic = newest.is_some_and(|(_, node)| node.membership.quorum.is_dynamic);
+        // The last leader exits if it is empty, and a follower tells it that it leads.
+        let leaders = nodes().filter_map(|(_, node)| node.membership.quorum.leader.as_ref());
+        let mut leaders = leaders.filter_map(|id| voter(&survey.nodes, id));
         let is_safe = is_minority
             && !is_dynamic
+            && !leaders.any(|(index, _)| voters.contains(&index))
             && !is_majority(ids.len().saturating_sub(up_to_date.count()));
         if voters.is_empty() || is_safe || !has_run {
             return None;

@@ -32,6 +32,11 @@ impl QuorumState {
         self.members.get("leaderEpoch")?.as_i64()
     }
 
+    /// Returns `None` during an election.
+    pub(crate) fn leader(&self) -> Option<i64> {
+        self.members.get("leaderId")?.as_i64().filter(|id| *id >= 0)
+    }
+
     /// Returns the ids of the controllers. The list is empty for a version 1 file, because the ids
     /// are then stored in the metadata log.
     pub(crate) fn voters(&self) -> Vec<i64> {

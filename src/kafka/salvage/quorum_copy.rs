@@ -31,7 +31,8 @@ pub(super) fn describe(
         .get(&dir.join(layout::QUORUM_STATE))
         .map(|file| read_small_file(&**file))
         .transpose()?;
-    let elected = state.and_then(|bytes| QuorumState::read(&bytes)?.leader_epoch());
+    let state = state.and_then(|bytes| QuorumState::read(&bytes));
+    let elected = state.as_ref().and_then(QuorumState::leader_epoch);
     let log_epoch = image.map_or(0, |image| image.last_epoch.into());
     let is_formatted = home_of_log(store, options)
         .get(&StorePath::new(layout::META_PROPERTIES))
@@ -56,6 +57,7 @@ pub(super) fn describe(
             && store.has_several_directories(),
         log_epoch,
         election_epoch: log_epoch.max(elected.unwrap_or(0)),
+        leader: state.and_then(|state| Some(state.leader()?.to_string())),
         files: copied
             .map(|(path, file)| (path.to_string(), file.size()))
             .collect(),
