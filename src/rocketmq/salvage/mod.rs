@@ -166,13 +166,16 @@ impl Salvager for RocketMqSalvager {
     ) -> ReplicaState {
         let role = replication_role(store, options, &settings_of(store, options));
         let can_follow = matches!(role, ReplicationRole::Follower | ReplicationRole::Elected);
+        // A slave with a fixed role never leads, so it need not wait for its master.
+        let is_dledger = layout::dledger_dir(store).is_some();
+        let can_be_elected = role == ReplicationRole::Elected || can_follow && is_dledger;
         // DLedger flushes in the background, whatever the setting says.
         let flush_type = options.settings.get(FLUSH_TYPE);
-        let flush_type = flush_type.filter(|_| layout::dledger_dir(store).is_none());
+        let flush_type = flush_type.filter(|_| !is_dledger);
         let configured_role = options.any_setting("brokerRole");
         ReplicaState {
             has_replicas: can_follow || role == ReplicationRole::Source,
-            led_elsewhere: can_follow.then(String::new).into_iter().collect(),
+            led_elsewhere: can_be_elected.then(String::new).into_iter().collect(),
             flushes_each_message: flush_type.is_some_and(|value| value == SYNC_FLUSH),
             waits_for_slave: !can_follow
                 && configured_role.is_some_and(|it| it.trim() == "SYNC_MASTER"),
