@@ -119,7 +119,7 @@ fn a_producer_needs_a_new_id_if_its_coordinator_lacks_several_epochs() {
     assert!(has_finding(&store, "k-producer-blocked"));
     assert_says(
         &store,
-        &["Give a new transactional.id to the producer that now uses payer-a."],
+        &["Give a new transactional.id to the producer that now uses payer-a0."],
     );
 }
 
@@ -165,6 +165,14 @@ fn an_empty_stray_folder_does_not_stand_for_its_partition() {
     fs::create_dir(&stray).unwrap();
     fs::write(stray.join("00000000000000000000.log"), "").unwrap();
     assert!(has_finding(&store, "k-partitions-absent"));
+    fs::write(
+        store.store.join("payments-0/leader-epoch-checkpoint"),
+        [0; 8],
+    )
+    .unwrap();
+    let advice = json(&store, "recover")["advice"].to_string();
+    assert!(advice.contains("A repair prevents that"), "{advice}");
+    assert!(!advice.contains("No record will be lost"), "{advice}");
 }
 
 /// After formatting, the node elected nobody. With its old directory ID, it started.

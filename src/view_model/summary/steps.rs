@@ -3,7 +3,7 @@
 use super::invocation::{AFTER_REPAIR, ShellCommand};
 use super::step::{step, steps_for_kind};
 use super::{DescribedStep, SummaryContext, join_sentences};
-use crate::advice::{AdvisedStep, StepKind};
+use crate::advice::{AdvisedStep, Assumption, StepKind};
 use crate::facts;
 use crate::language::escape::shell_word;
 use crate::language::{FindingText, Language, Sentence, keys};
@@ -271,6 +271,11 @@ impl StepWords<'_> {
                 let unsaved =
                     (context.lost_user_message_count()).saturating_sub(diagnosis.saved_messages());
                 let lost = ledger.total.lost().max(unsaved);
+                let mut questions = diagnosis.questions().iter();
+                if lost == 0 && questions.any(|it| it.assumption == Assumption::Files) {
+                    // No count includes the messages in absent files.
+                    return step;
+                }
                 let key = if lost == 0 {
                     keys::FIX_LOSES_NONE
                 } else {
