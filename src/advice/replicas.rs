@@ -15,7 +15,7 @@ use crate::collections::{Order, SortedMap, SortedSet};
 use crate::contents::node_report::NodeProblem;
 use crate::contents::replicas::{
     ComparedLog, ComparedNode, IdentityKind, LogRepair, QuorumObstacle, Refusal, ReplicaComparison,
-    ReplicaFix,
+    ReplicaFix, ReplicaLogStatus,
 };
 use crate::model::result::advice::{AdvisedAction, StatedLoss};
 use std::collections::BTreeSet;
@@ -44,6 +44,10 @@ pub(crate) enum ClusterCause<'c> {
     PartialNode,
     /// A node has lost a directory, and can get no copy until that is formatted.
     Unformatted,
+    /// The configured master has no message, and so has lost its topics and offsets too.
+    EmptyMaster,
+    /// A node has no partition, and no metadata says which it should have.
+    EmptyBroker,
     MetadataFork(i64),
     /// Nothing shows that the nodes are replicas of each other.
     Unconfirmed,
@@ -105,6 +109,7 @@ impl ClusterProblem<'_> {
             ClusterCause::Own(problem) if problem.is_serious => true,
             ClusterCause::FailedStartup
             | ClusterCause::WipedQuorum
+            | ClusterCause::EmptyBroker
             | ClusterCause::NoMaster
             | ClusterCause::NoSlave
             | ClusterCause::NoReplica => true,
@@ -128,6 +133,7 @@ impl ClusterProblem<'_> {
             Cause::SameNode(_)
             | Cause::PartialNode
             | Cause::Unformatted
+            | Cause::EmptyMaster
             | Cause::NoMajority
             | Cause::MetadataFork(_)
             | Cause::LostQuorum(_)
@@ -147,9 +153,12 @@ impl ClusterProblem<'_> {
             Cause::Lagging if copies.any(|copy| copy.fix > ReplicaFix::Fetch) => Need::Repair,
             Cause::Lagging if self.logs.iter().any(|log| log.altered > 0) => Need::Repair,
             Cause::Holes if self.exported() > 0 => Need::Repair,
-            Cause::Lagging | Cause::Holes | Cause::LostTail | Cause::OldFork | Cause::NoLeader => {
-                Need::Nothing
-            }
+            Cause::Lagging
+            | Cause::Holes
+            | Cause::LostTail
+            | Cause::OldFork
+            | Cause::NoLeader
+            | Cause::EmptyBroker => Need::Nothing,
             Cause::FailedStartup | Cause::NoMaster | Cause::NoSlave => Need::OwnSteps,
             Cause::Own(problem) => match problem.action {
                 AdvisedAction::Start => Need::Nothing,
@@ -255,6 +264,30 @@ impl<'c> ClusterDiagnosis<'c> {
         let empty: BTreeSet<_> = empty.map(|(index, _)| index).collect();
         if !empty.is_empty() {
             self.add(ClusterCause::Unformatted, Vec::new(), empty);
+        }
+        self.add_empty_nodes();
+    }
+
+    /// Adds the nodes without any entry that no repair can make ready.
+    fn add_empty_nodes(&mut self) {
+        let comparison = self.comparison;
+        let logs = &comparison.logs;
+        let copies_on = |node| logs.iter().filter_map(move |log| log.nodes.get(node));
+        let nodes = 0..comparison.nodes.len();
+        let (cause, empty): (_, BTreeSet<usize>) = if comparison.has_partitions {
+            let lacks_all = |node: &usize| copies_on(*node).all(|copy| copy.start.is_none());
+            let is_unassigned = !logs.iter().any(|log| log.metadata) && self.problems.is_empty();
+            let empty = nodes.filter(|node| is_unassigned && lacks_all(node));
+            (ClusterCause::EmptyBroker, empty.collect())
+        } else {
+            let is_empty_master = |copy: &ReplicaLogStatus| copy.master && copy.start >= copy.end;
+            let is_repairable = logs.iter().all(|log| log.repair.refusal.is_none());
+            let empty = nodes.filter(|node| is_repairable && copies_on(*node).any(is_empty_master));
+            (ClusterCause::EmptyMaster, empty.collect())
+        };
+        let mut copies = logs.iter().flat_map(|log| &log.nodes);
+        if !empty.is_empty() && copies.any(|copy| copy.start < copy.end) {
+            self.add(cause, Vec::new(), empty);
         }
     }
 
@@ -474,6 +507,7 @@ impl<'c> ClusterDiagnosis<'c> {
             || comparison.has_unexplained_difference()
             || comparison.nodes.iter().any(|node| !node.starts)
             || self.has(ClusterCause::NoReplica)
+            || self.has(ClusterCause::EmptyBroker)
             || self.action() != AdvisedAction::Start
     }
 

@@ -78,6 +78,7 @@ pub(super) fn comparison_of(survey: &Survey) -> Result<ReplicaComparison, Explan
         && survey.gone.is_empty()
         && survey.nodes.iter().all(|node| !node.lacks_directories)
         && survey.recreated.is_empty()
+        && !(survey.nodes.iter()).any(|node| node.has_partitions && node.logs.is_empty())
         && survey.logs.iter().all(|log| log.copies.len() < 2)
     {
         return Err(Explanation::new("nothing-shared", facts! {}));

@@ -87,3 +87,51 @@ fn one_empty_directory_of_several_is_formatted_first() {
     let said = cluster.expect(&format!("{REPAIR} --gone 1"), 3);
     assert!(shows(&said, "cluster.step.format-node"), "{said}");
 }
+
+/// On Kafka 4.1.1, that voter exited for the same reason. Any other fetches the log by itself.
+#[test]
+fn the_last_leader_gets_the_log_even_if_no_other_voter_is_wiped() {
+    let cluster = Cluster::with_nodes("kafka-two-voters-wiped", "k1 k2 k3");
+    cluster.run(REPAIR);
+    cluster.shell("rm -r undo k1/meta/__cluster_metadata-0");
+    assert!(!problem_ids(&cluster.comparison()).contains(&"wiped-voter"));
+    cluster.shell(r#"sed -i 's/"leaderId":3/"leaderId":1/' k3/meta/*/quorum-state"#);
+    assert!(problem_ids(&cluster.comparison()).contains(&"wiped-voter"));
+    cluster.run(REPAIR);
+    assert!(
+        cluster
+            .path("k1/meta/__cluster_metadata-0/quorum-state")
+            .exists()
+    );
+}
+
+/// With only the commit log, RocketMQ 4.9.7 had no route to any topic.
+#[test]
+fn an_empty_master_is_told_to_take_the_entire_store() {
+    let cluster = Cluster::with_nodes("rocketmq-master-behind", "m/broker.conf s/broker.conf");
+    cluster.shell("rm -r m/store/* && for n in m s; do echo storePathRootDir=$PWD/$n/store >> $n/broker.conf; sed -i /storePathCommitLog/d $n/broker.conf; done");
+    assert_eq!(problem_ids(&cluster.comparison())[0], "empty-master");
+    let said = cluster.expect("replicas", 1);
+    assert!(shows(&said, "cluster.step.copy-store"), "{said}");
+    cluster.run(REPAIR);
+    assert!(!cluster.path("m/store/commitlog").exists());
+    cluster.shell("cp -a s/store m/");
+    assert!(!problem_ids(&cluster.comparison()).contains(&"empty-master"));
+}
+
+/// On Kafka 3.9.2, it was the last in-sync replica, and the other node truncated every partition.
+#[test]
+fn an_empty_broker_without_metadata_starts_last() {
+    for others in ["k1", "k1 k2"] {
+        let cluster = Cluster::with_nodes(
+            "kafka-two-voters-wiped",
+            &format!("{others} new/server.properties"),
+        );
+        cluster.shell("rm -r k?/meta k?/server.properties && mkdir -p new/data");
+        cluster.shell("printf 'broker.id=9\\nzookeeper.connect=zk:2181\\nlog.dirs=%s/new/data\\n' $PWD > new/server.properties");
+        assert!(problem_ids(&cluster.comparison()).contains(&"empty-broker"));
+        let said = cluster.expect("replicas", 1);
+        assert!(shows(&said, "cluster.step.start-others"), "{said}");
+        assert!(said.contains("--all-topic-partitions"), "{said}");
+    }
+}

@@ -56,3 +56,17 @@ pub(super) fn unclean_election(partitions: &[String]) -> ShellCommand {
         words,
     }
 }
+
+/// Like [`unclean_election`], for every partition that has no leader.
+pub(super) fn unclean_election_of_all() -> ShellCommand {
+    let words = [
+        "kafka-leader-election.sh",
+        "--bootstrap-server HOST:PORT",
+        "--election-type unclean",
+        "--all-topic-partitions",
+    ];
+    ShellCommand {
+        subcommand: None,
+        words: words.map(str::to_owned).into(),
+    }
+}

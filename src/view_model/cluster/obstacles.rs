@@ -38,6 +38,7 @@ impl ClusterWords<'_> {
         let may_be_unmounted = matches!(
             problem.cause,
             ClusterCause::Unformatted
+                | ClusterCause::EmptyMaster
                 | ClusterCause::LostQuorum(QuorumObstacle::Unformatted | QuorumObstacle::NoCopy)
         );
         let own = |key| self.plain_step(key, self.facts_of(problem));

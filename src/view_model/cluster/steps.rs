@@ -1,6 +1,6 @@
 //! Puts the steps for a cluster in order, each with its command.
 
-use super::commands::unclean_election;
+use super::commands::{unclean_election, unclean_election_of_all};
 use super::words::{ClusterWords, repair_command};
 use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
 use crate::collections::{SortedMap, SortedSet};
@@ -216,15 +216,24 @@ impl ClusterWords<'_> {
             let facts = facts! { ids = self.gone_ids() };
             steps.push(self.plain_step(keys::CLUSTER_STEP_KEEP_AWAY, facts));
         }
-        let key = if self.advises_repair() {
-            keys::CLUSTER_STEP_START_REPAIRED
-        } else {
-            keys::CLUSTER_STEP_START
+        let mut problems = self.diagnosis.problems.iter();
+        let empty = problems.find(|it| it.cause == ClusterCause::EmptyBroker);
+        let facts = empty.map(|it| self.facts_of(it)).unwrap_or_default();
+        let key = match empty {
+            Some(_) => keys::CLUSTER_STEP_START_OTHERS,
+            None if self.advises_repair() => keys::CLUSTER_STEP_START_REPAIRED,
+            None => keys::CLUSTER_STEP_START,
         };
         steps.push(DescribedStep {
             starts_broker: true,
-            ..self.plain_step(key, facts! {})
+            ..self.plain_step(key, facts.clone())
         });
+        if empty.is_some() {
+            // The empty node may be the last one that was in sync.
+            let elect = self.sentence(keys::CLUSTER_STEP_ELECT_OTHERS, facts.clone());
+            steps.push(step(elect, Vec::new(), [unclean_election_of_all()]));
+            steps.push(self.plain_step(keys::CLUSTER_STEP_START_LAST, facts));
+        }
         if !comparison.gone.ids.is_empty() {
             steps.extend(self.unclean_master_step());
         }

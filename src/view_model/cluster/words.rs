@@ -96,6 +96,7 @@ impl ClusterWords<'_> {
             _ if diagnosis.has(ClusterCause::PartialNode) => keys::CLUSTER_HEAD_PARTIAL_NODE,
             _ if diagnosis.has(ClusterCause::NoMajority) => keys::CLUSTER_HEAD_NO_MAJORITY,
             _ if diagnosis.has(ClusterCause::WipedQuorum) => keys::CLUSTER_HEAD_WIPED_QUORUM,
+            _ if diagnosis.has(ClusterCause::EmptyMaster) => keys::CLUSTER_HEAD_EMPTY_MASTER,
             _ if is_blocked && lost > 0 => keys::CLUSTER_HEAD_REFUSED_LOSES,
             _ if is_blocked => keys::CLUSTER_HEAD_REFUSED,
             _ if self.advises_repair() && saved > 0 && saved == lost => {
@@ -111,6 +112,7 @@ impl ClusterWords<'_> {
             _ if diagnosis.has(ClusterCause::NoMaster) => keys::CLUSTER_HEAD_NO_MASTER,
             _ if diagnosis.has(ClusterCause::NoSlave) => keys::CLUSTER_HEAD_NO_SLAVE,
             action if action != AdvisedAction::Start => keys::CLUSTER_HEAD_NOT_READY,
+            _ if diagnosis.has(ClusterCause::EmptyBroker) => keys::CLUSTER_HEAD_EMPTY_BROKER,
             _ if diagnosis.has(ClusterCause::NoReplica) => keys::CLUSTER_HEAD_NO_REPLICA,
             _ if diagnosis.has(ClusterCause::Absent) && differs => {
                 keys::CLUSTER_HEAD_ABSENT_UNEQUAL
@@ -253,6 +255,7 @@ impl ClusterWords<'_> {
         let first = problem.logs.first();
         facts.extend(match (problem.cause, first) {
             (ClusterCause::MetadataFork(offset), _) => facts! { offset = offset },
+            (ClusterCause::EmptyMaster, _) => facts! { other = self.list(comparison.logs.iter().map(|log| self.name(log.best.first().copied().unwrap_or(log.leader)))) },
             (ClusterCause::Altered, Some(log)) => facts! { log = Fact::path(&log.name), n = log.altered, offset = log.altered_at.unwrap_or(0) },
             (ClusterCause::Holes, Some(log)) => facts! { offset = log.repair.holes.first().map_or(0, |hole| hole.start) },
             (ClusterCause::OldFork, Some(log)) => facts! { offset = log.repair.old_fork.as_ref().map_or(0, |fork| fork.start) },
@@ -288,6 +291,11 @@ impl ClusterWords<'_> {
         let may_lack_nodes = comparison.is_membership_unknown
             && !self.diagnosis.has(ClusterCause::Absent)
             && !self.diagnosis.needs(Need::Obstacle);
+        // A controller that has restarted too can give the master its old epoch again.
+        let may_repeat_epoch = comparison.identity == Some(IdentityKind::BrokerIdentity)
+            && comparison.resend_from_ms.is_some()
+            && comparison.nodes.len() > 1
+            && self.diagnosis.action() == AdvisedAction::Start;
         let notes = [
             (
                 keys::CLUSTER_NOTE_MEMBERS,
@@ -326,6 +334,10 @@ impl ClusterWords<'_> {
             (
                 keys::CLUSTER_NOTE_FETCHING,
                 logs(|log| !log.repair.fetching.is_empty()),
+            ),
+            (
+                keys::CLUSTER_NOTE_STUCK_SLAVE,
+                self.nodes_where(|_| may_repeat_epoch),
             ),
             (
                 keys::CLUSTER_NOTE_GUARD,
@@ -453,6 +465,12 @@ pub(super) fn texts_of(cause: ClusterCause<'_>) -> (&str, &'static str, Option<&
             keys::CLUSTER_UNFORMATTED,
             Some(keys::CLUSTER_STEP_FORMAT_NODE),
         ),
+        Cause::EmptyMaster => (
+            "empty-master",
+            keys::CLUSTER_EMPTY_MASTER,
+            Some(keys::CLUSTER_STEP_COPY_STORE),
+        ),
+        Cause::EmptyBroker => ("empty-broker", keys::CLUSTER_EMPTY_BROKER, None),
         Cause::MetadataFork(_) => ("metadata-fork", keys::REPLICAS_FORKED, None),
         Cause::Unconfirmed => (
             "unconfirmed",
