@@ -30,7 +30,8 @@ const ROCKETMQ_TOOLS: &[(&str, &str)] = &[("mqadmin", "command.MQAdminStartup")]
 const FAILURE_TEXTS: [&str; 3] = ["command failed", "Error: ", "not exist."];
 /// A command is repeated after these. Kafka refuses to reset a group until its members from before
 /// the crash expire, after 45 s. On a busy host, its tool can also miss its own limit of 5 s.
-const TRANSIENT_TEXTS: [&str; 3] = [
+const TRANSIENT_TEXTS: [&str; 4] = [
+    "fewer in-sync replicas than required",
     "can only be reset if the group",
     "is not empty",
     "TimeoutException",

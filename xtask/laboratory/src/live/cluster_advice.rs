@@ -34,6 +34,10 @@ impl ClusterAdvice {
         self.own_commands("export ")
     }
 
+    pub fn commands_for_one_node(&self) -> impl Iterator<Item = &str> {
+        self.own_commands("recover ")
+    }
+
     fn own_commands(&self, start: &'static str) -> impl Iterator<Item = &str> {
         let lines = self.commands();
         let own = lines.filter_map(|line| line.strip_prefix("storescope "));

@@ -61,7 +61,7 @@ fn of_rocketmq_node(setup: &Setup, node: usize, store: &str) -> Settings {
         Topology::DLedger => format!(
             "enableDLegerCommitLog=true
              dLegerGroup=broker-a
-             dLegerPeers=n0-127.0.0.1:40911;n1-127.0.0.1:40912;n2-127.0.0.1:40913
+             dLegerPeers=n0-127.0.0.1:20911;n1-127.0.0.1:20912;n2-127.0.0.1:20913
              dLegerSelfId=n{node}
              timerWheelEnable=false
              reviveQueueNum=1"

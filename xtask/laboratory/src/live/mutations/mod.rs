@@ -253,7 +253,7 @@ impl<'a> Batch<'a> {
         let stores = self.stores_in(&run, experiment);
         let mut storescope = self.informed(&stores);
         // The operator knows that an absent file was not merely left out of a copy.
-        if answer.action == "start" {
+        if matches!(&*answer.action, "start" | "repair") {
             (storescope.options).extend(["--backup".into(), "none".into()]);
         }
         let followed = Followed::steps(&storescope, Path::new(&files[0]), &run)?;

@@ -157,7 +157,7 @@ fn run_trial(
 
     hosts.swap(0, repair.first_host.unwrap_or(0));
     let mut client = start_client()?;
-    let mut nodes = startup.run(&hosts, &mut client)?;
+    let mut nodes = startup.run(&hosts, &repair.early_commands, &mut client)?;
     if repair.allows_token {
         let stated = startup::needs_token(&hosts[0]);
         startup.failures.retain(|failure| *failure != stated);

@@ -26,6 +26,9 @@ use std::{
 };
 
 const UNCLEAN_MASTER: &str = "enableElectUncleanMaster=true";
+/// A note has these words, for nodes that run under `guard`.
+const RELEASE_GUARD: &str = "has recorded that the copies are equal";
+const COPY_TO_MASTER: &str = "with a copy of the entire store";
 const COPY_A_STORE: &str = "Give it a copy of the most complete store";
 
 #[derive(Default)]
@@ -36,6 +39,8 @@ pub struct Repair {
     pub sentences: Vec<String>,
     /// The operator runs these after the startup.
     pub tool_commands: Vec<String>,
+    /// The operator runs these before the last nodes start.
+    pub early_commands: Vec<String>,
     /// These are the ids of the messages in the undo folders.
     pub exported: BTreeSet<String>,
     /// The steps say to start this host before the others.
@@ -93,7 +98,7 @@ pub fn run(
     question.extend(gone.map(|node| format!(" --gone {}", id_of(setup, node))));
     let mut first = call("replicas", &question);
     if first.is_err() && fs::read_to_string(folder.join("replicas.log"))?.contains(COPY_A_STORE) {
-        copy_to_empty_dledger_nodes(hosts)?;
+        copy_to_empty_nodes(hosts)?;
         first = call("replicas-copied", &question);
     }
     let (_, mut comparison) = first?;
@@ -103,8 +108,15 @@ pub fn run(
         }
         (_, comparison) = call("replicas-formatted", &question)?;
     }
+    if comparison.has_step_with(COPY_TO_MASTER) {
+        copy_to_empty_nodes(hosts)?;
+        (_, comparison) = call("replicas-copied", &question)?;
+    }
     export(&comparison)?;
-    let printed = comparison.repair_command();
+    let release =
+        question.replacen("replicas", "repair --all-nodes", 1) + " --in-place --undo undo";
+    let release = comparison.says(RELEASE_GUARD).then_some(release.as_str());
+    let printed = comparison.repair_command().or(release);
     let (status, answer) = printed
         .map(|line| call("repair", line))
         .transpose()?
@@ -124,26 +136,43 @@ pub fn run(
     if !answer.has_step_with("Start ") {
         return Err("no step starts the nodes".into());
     }
+    let mut tool_commands = Vec::new();
+    for (number, arguments) in answer.commands_for_one_node().enumerate() {
+        let (_, own) = call(
+            &format!("recover{number}"),
+            &format!("{arguments} --backup none"),
+        )?;
+        tool_commands.extend(own.tool_commands());
+    }
+    tool_commands.extend(answer.tool_commands());
+    let is_early = |line: &mut String| line.contains("--all-topic-partitions");
+    let early_commands = tool_commands.extract_if(.., is_early).collect();
+    let starts_last = |host: &Host| answer.has_step_with(&format!("Start {} last", host.name));
     let starts_first = |host: &Host| answer.has_step_with(&format!("Start {} first", host.name));
     Ok(Repair {
         status,
-        allows_token: answer.says("accept the token"),
-        first_host: hosts.iter().position(starts_first),
+        allows_token: answer.says("accept that as the message of guard describes"),
+        first_host: (hosts.iter().position(starts_first))
+            .or_else(|| hosts.iter().position(|host| !starts_last(host))),
         sentences: answer.sentences(),
-        tool_commands: answer.tool_commands(),
+        tool_commands,
+        early_commands,
         exported: exported(hosts)?,
     })
 }
 
 /// The last host has the most complete store.
-fn copy_to_empty_dledger_nodes(hosts: &[Host]) -> Result<()> {
+fn copy_to_empty_nodes(hosts: &[Host]) -> Result<()> {
     let store = |host: &Host| host.disk.join("store");
     let log = |host: &Host| host.name.replace("node", "dledger-n");
     let source = hosts.last().ok_or("there is no host")?;
     for host in hosts {
-        if records::commit_log_files(&host.disk)?.is_empty() {
+        let logs = records::read_store(Broker::RocketMq, &host.disk)?;
+        if logs.iter().all(|log| log.records.is_empty()) {
             files::copy_store(&store(source), &store(host))?;
-            fs::rename(store(host).join(log(source)), store(host).join(log(host)))?;
+            if store(host).join(log(source)).exists() {
+                fs::rename(store(host).join(log(source)), store(host).join(log(host)))?;
+            }
             sandbox::give_to_broker(&host.disk)?;
         }
     }

@@ -4,6 +4,7 @@ use super::host::Host;
 use crate::{
     Result,
     live::{
+        admin,
         cluster::Cluster,
         guard::{self, EXIT_HELD, UNDECIDED},
         layout::{Past, Setup, Topology},
@@ -39,7 +40,13 @@ pub struct Startup<'a> {
 
 impl Startup<'_> {
     /// Starts the `hosts` in order: as few as can elect a leader, and the rest once those run.
-    pub fn run(&mut self, hosts: &[Host], client: &mut Process) -> Result<Vec<Process>> {
+    /// The `commands` of the broker's tools come in between.
+    pub fn run(
+        &mut self,
+        hosts: &[Host],
+        commands: &[String],
+        client: &mut Process,
+    ) -> Result<Vec<Process>> {
         let quorum = match (self.setup.broker, self.setup.topology) {
             (Broker::Kafka, Topology::Replicated)
             | (_, Topology::DLedger | Topology::Dedicated) => 2,
@@ -48,6 +55,7 @@ impl Startup<'_> {
         let mut first = Vec::from_iter(hosts);
         let rest = first.split_off(quorum);
         let mut nodes = self.start_together(&first)?;
+        admin::carry_out(self.cluster, self.setup, commands)?;
         let mut await_master = || client.resume().and_then(|()| client.reach("damaged-leads"));
         if self.setup.topology == Topology::DLedger {
             await_master()?;
