@@ -18,7 +18,7 @@ use crate::rocketmq::format::layout::{self, QueueKey};
 use crate::rocketmq::format::message::property_value;
 use crate::rocketmq::format::topics;
 use crate::rocketmq::ids;
-use crate::rocketmq::records::Record;
+use crate::rocketmq::records::{self, Record, RecordDetail, ScanItem};
 use crate::rocketmq::release::Release;
 use crate::rocketmq::startup::last_store_time;
 use crate::rocketmq::startup::metadata::{config, config_in_rocksdb};
@@ -40,11 +40,14 @@ pub(crate) struct LostRecords {
     /// Each queue that loses messages, and the number of its recent ones without a known key.
     unidentified: SortedMap<String, SortedMap<i32, usize>>,
     recent_keys: SortedSet<Vec<u8>>,
+    /// True if the log itself loses a half message, and so perhaps the decision on another.
+    lacks_half_records: bool,
 }
 
 impl LostRecords {
     /// The recent part of the log begins at the offset `recent_from`.
     pub fn add(&mut self, loss: &Loss, recent_from: i64) {
+        self.lacks_half_records |= loss.topic == topics::HALF && loss.fate != LossFate::Unreachable;
         let unidentified = match &loss.uniq_key {
             _ if loss.physical_offset.is_some_and(|it| it < recent_from) => 0,
             Some(key) if self.recent_keys.len() < MAX_LOST_KEYS => {
@@ -114,13 +117,23 @@ impl SkippedMessages {
             .offset_range(topics::HALF, TRANSACTION_QUEUE)
             .max_offset
             > 0;
-        let mut own_queues = [topics::HALF, topics::OP].into_iter();
+        // A lost decision, or a lost half message without a key, may have settled any of them.
         if has_halves
-            && own_queues.all(|topic| lost.unidentified_in(topic, TRANSACTION_QUEUE).is_none())
+            && !lost.lacks_half_records
+            && lost
+                .unidentified_in(topics::OP, TRANSACTION_QUEUE)
+                .is_none()
+            && lost.unidentified_in(topics::HALF, TRANSACTION_QUEUE) <= Some(0)
             && let Some(next) = read_transaction_check_offsets(&started_on, release)?.half
         {
             let last_write = last_store_time(&recovery.outcome).unwrap_or(0);
-            let halves = reader.passed_halves(next, last_write.saturating_sub(MAX_HALF_AGE_MS))?;
+            let since = last_write.saturating_sub(MAX_HALF_AGE_MS);
+            // A queue that loses a half message may not show every use of an offset.
+            let places = match lost.unidentified_in(topics::HALF, TRANSACTION_QUEUE) {
+                Some(_) => places_of_halves(&started_on)?,
+                None => SortedSet::new(),
+            };
+            let halves = reader.passed_halves(next, since, places)?;
             let halves = reader.without_copies(halves, lost)?;
             skipped.add(reader, ids::TRANSACTIONS_SKIPPED, topics::HALF, &halves)?;
         }
@@ -159,6 +172,30 @@ impl SkippedMessages {
     }
 }
 
+/// The queue offset that a half message has stored, and its log offset.
+type HalfPlace = (i64, i64);
+
+fn places_of_halves(store: &Store) -> Result<SortedSet<HalfPlace>, ReadError> {
+    let mut places = SortedSet::new();
+    records::scan_log(store, RecordDetail::Fields, &mut |item| {
+        if let ScanItem::Record(record) = item
+            && record.topic == Some(topics::HALF.as_bytes())
+        {
+            places.insert((record.stored.queue_offset, record.offset));
+        }
+        Ok(())
+    })?;
+    Ok(places)
+}
+
+impl DelayedOrHalfMessage {
+    /// In a shifted queue, the entry is not at the offset that the message has stored.
+    fn at_entry(mut self, queue_offset: i64) -> Self {
+        self.source.1 = queue_offset;
+        self
+    }
+}
+
 impl QueueReader<'_> {
     /// Returns the recent delayed messages of applications before `delay_offsets`.
     fn passed_delayed_messages(
@@ -175,7 +212,7 @@ impl QueueReader<'_> {
                     && let Some(message) = DelayedOrHalfMessage::from_record(&record, NO_DUE_TIME)
                     && !topics::is_internal(&message.queue.0)
                 {
-                    passed.push(message);
+                    passed.push(message.at_entry(offset));
                 }
             }
         }
@@ -184,37 +221,50 @@ impl QueueReader<'_> {
 
     /// Returns the recent half messages before the offset `next` of the transaction check that have
     /// neither a decision nor a later copy, and were last stored at the time `since` or later.
+    /// `places` has the half messages that the queue may lack.
     fn passed_halves(
         &mut self,
         next: i64,
         since: i64,
+        mut places: SortedSet<HalfPlace>,
     ) -> Result<Vec<DelayedOrHalfMessage>, ReadError> {
         let running = self.running;
         let recent = |topic| -> Result<_, ReadError> {
             let first = running.first_recent_offset(topic, TRANSACTION_QUEUE)?;
             Ok(first..running.offset_range(topic, TRANSACTION_QUEUE).max_offset)
         };
-        let mut decided = SortedSet::new();
+        // Each decision, as the queue offset that it names and its own log offset.
+        let mut decisions = SortedSet::new();
         for offset in recent(topics::OP)? {
             if let Some(record) = self.read(topics::OP, TRANSACTION_QUEUE, offset)? {
-                decided.extend(topics::parse_resolved_half_offsets(record.body()));
+                let named = topics::parse_resolved_half_offsets(record.body()).into_iter();
+                decisions.extend(named.map(|half| (half, record.offset)));
             }
         }
-        let is_passed = |offset: &i64| *offset < next && !decided.contains(offset);
-        if !recent(topics::HALF)?.any(|offset| is_passed(&offset)) {
+        let is_named = |offset| decisions.range((offset, 0)..=(offset, i64::MAX)).count() > 0;
+        if !recent(topics::HALF)?.any(|offset| offset < next && !is_named(offset)) {
             return Ok(Vec::new());
         }
+        let mut halves = Vec::new();
+        for offset in recent(topics::HALF)? {
+            if let Some(record) = self.read(topics::HALF, TRANSACTION_QUEUE, offset)?
+                && let Some(half) = DelayedOrHalfMessage::from_record(&record, NO_DUE_TIME)
+            {
+                let checks = property_value(record.properties, "TRANSACTION_CHECK_TIMES");
+                let place = (record.stored.queue_offset, record.offset);
+                places.insert(place);
+                let is_passed = offset < next && checks != Some(LAST_CHECK);
+                halves.push((half.at_entry(offset), place, is_passed));
+            }
+        }
+        // An earlier restart can have used a queue offset twice. A decision then concerns the last
+        // message before it that has this offset.
+        let concerned = |&(half, at): &(i64, i64)| places.range((half, 0)..(half, at)).next_back();
+        let decided: SortedSet<_> = decisions.iter().filter_map(concerned).collect();
         let mut passed: SortedMap<Vec<u8>, (i64, DelayedOrHalfMessage)> = SortedMap::new();
         let mut settled = SortedSet::new();
-        for offset in recent(topics::HALF)? {
-            let Some(record) = self.read(topics::HALF, TRANSACTION_QUEUE, offset)? else {
-                continue;
-            };
-            let Some(mut half) = DelayedOrHalfMessage::from_record(&record, NO_DUE_TIME) else {
-                continue;
-            };
-            let checks = property_value(record.properties, "TRANSACTION_CHECK_TIMES");
-            if !is_passed(&offset) || checks == Some(LAST_CHECK) {
+        for (mut half, place, is_passed) in halves {
+            if !is_passed || decided.contains(&place) {
                 settled.insert(half.key);
             } else {
                 // A commit can refer to an earlier copy.
