@@ -175,7 +175,11 @@ fn a_transaction_that_the_check_has_passed_is_exported() {
 fn entries_that_a_light_queue_lacks_are_counted() {
     let store = only_copy("light-queue-older");
     assert!(reports(&store, "light-queue-gap"));
-    assert_says(&store, &["%LMQ%box/0 loses at least 8 messages"]);
+    assert_says(&store, &["%LMQ%box/0 will not serve at least 8 messages"]);
+    assert!(!screen(&store).contains("stuck"));
+    let entries = "consumequeue/%LMQ%box/0/00000000000000000000";
+    overwrite(&store.store.join(entries), 0, &7u64.to_be_bytes());
+    assert_says(&store, &["can get stuck at 1 entry that points elsewhere"]);
 }
 
 /// RocketMQ 5.3.3 served none of that queue's 40 messages.
@@ -246,6 +250,19 @@ fn light_queues_are_compared_unless_a_setting_moves_them() {
     let setting = "--set combineCQUseRocksdbForLmq=false";
     let store = only_copy("light-queue-older").with(setting);
     assert!(reports(&store, "light-queue-gap"));
+}
+
+/// The broker has run on an older copy of the queue of half messages. After the repair, RocketMQ
+/// 4.9.7 never asked about these three transactions.
+#[test]
+fn a_decision_settles_only_one_of_two_transactions_with_the_same_offset() {
+    let store = only_copy("half-offsets-reused");
+    run_printed(&store, "export").unwrap();
+    let exported = fs::read_to_string(store.folder.path().join("lost.jsonl")).unwrap();
+    assert_eq!(exported.lines().count(), 3);
+    for key in ["own1x10", "own2x10", "own3x10"] {
+        assert!(exported.contains(key), "{key}");
+    }
 }
 
 #[test]

@@ -20,6 +20,8 @@ const QUEUE_ID: i32 = 0;
 /// The messages that one queue lacks.
 struct Gap {
     messages: u64,
+    /// So many of their entries point elsewhere.
+    wrong_entries: u64,
     first_offset: i64,
     first_topic: String,
 }
@@ -49,13 +51,16 @@ impl Rehearsal<'_> {
         let largest = gaps.iter().max_by_key(|(_, gap)| gap.messages);
         Ok(largest.map(|(name, gap)| {
             let queue = format!("{name}/{QUEUE_ID}");
-            let facts = facts! {
+            let mut facts = facts! {
                 queue = Fact::queue(queue.clone()),
                 queues = gaps.len(),
                 messages = gap.messages,
                 offset = gap.first_offset,
                 topic = Fact::topic(gap.first_topic.as_str()),
             };
+            if gap.wrong_entries > 0 {
+                facts.extend(facts! { wrong = gap.wrong_entries });
+            }
             Finding::new(ids::LIGHT_QUEUE_GAP, Severity::Warning, None, facts)
                 .about(Scope::queue(queue))
         }))
@@ -72,19 +77,20 @@ impl Rehearsal<'_> {
             return Ok(());
         };
         for (name, number) in names.split(',').zip(numbers.split(',')) {
-            if topics::is_light_queue(name)
-                && let Ok(number) = number.parse()
-                && (self
-                    .running
-                    .entry_ignoring_min_offset(name, QUEUE_ID, number)?)
-                .is_none_or(|entry| entry.offset != record.offset || !entry.is_valid())
-            {
+            let Some(number) = number.parse().ok().filter(|_| topics::is_light_queue(name)) else {
+                continue;
+            };
+            let entry = (self.running).entry_ignoring_min_offset(name, QUEUE_ID, number)?;
+            let target = entry.filter(|it| it.is_valid()).map(|it| it.offset);
+            if target != Some(record.offset) {
                 let gap = gaps.entry(name.to_owned()).or_insert_with(|| Gap {
                     messages: 0,
+                    wrong_entries: 0,
                     first_offset: record.offset,
                     first_topic: decode_text(record.topic.unwrap_or_default()).into_owned(),
                 });
                 gap.messages = gap.messages.saturating_add(1);
+                gap.wrong_entries = gap.wrong_entries.saturating_add(target.is_some().into());
             }
         }
         Ok(())
