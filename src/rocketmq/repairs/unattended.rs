@@ -20,6 +20,13 @@ const DERIVED: [&str; 11] = [
     "timerwheel",
 ];
 
+/// These change other files, and can lose nothing. DLedger's checkpoint only remembers which
+/// entries were committed, and the group's next leader settles that again.
+const HARMLESS: [&str; 2] = [
+    ids::REPAIR_OFFSETS_LOWERED,
+    ids::REPAIR_DLEDGER_CHECKPOINT_AWAY,
+];
+
 /// Returns the repairs of `plan` that need no operator, or `None` if it depends on any other.
 ///
 /// A correction of `delayOffset.json` is left out. It decides which messages count as delivered,
@@ -28,7 +35,7 @@ pub(crate) fn unattended_repairs(plan: &[Repair]) -> Option<Vec<Repair>> {
     let mut repairs = plan.to_vec();
     repairs.retain(|repair| repair.id != ids::REPAIR_DELAY_OFFSETS_CORRECTED);
     let is_safe = |repair: &Repair| {
-        repair.id == ids::REPAIR_OFFSETS_LOWERED || repair.edits.iter().all(changes_derived_file)
+        HARMLESS.contains(&repair.id.as_str()) || repair.edits.iter().all(changes_derived_file)
     };
     (!repairs.is_empty() && repairs.iter().all(is_safe)).then_some(repairs)
 }

@@ -62,6 +62,13 @@ fn a_startup_that_is_not_held_is_repaired_too() {
     }
 }
 
+/// A kill leaves this checkpoint stale, and from 5.2.0 the broker then hides the newest messages.
+#[test]
+fn a_killed_dledger_node_needs_no_operator() {
+    let (log, _) = assert_repaired(&operation("rocketmq-dledger-520", ""));
+    assert!(log.contains("in DLedger's directory"), "{log}");
+}
+
 #[test]
 fn a_filler_a_slave_or_an_unusable_folder_leaves_the_store_unchanged_and_held() {
     let damaged_log = operation("rocketmq-page-and-empty-files", "");
