@@ -52,10 +52,10 @@ fn consumed_segments_are_deleted_only_on_request_and_the_group_resumes() {
             .collect()
     };
     let lags = groups(&store);
-    // The given disk usage still applies to the result.
+    // The given disk usage no longer applies to the result.
     assert_eq!(
         repair(format!("--plan {number} --in-place --undo {undo}")),
-        Some(1)
+        Some(0)
     );
     assert!(segments.iter().all(|path| !store.store.join(path).exists()));
     assert_eq!(groups(&store), lags);

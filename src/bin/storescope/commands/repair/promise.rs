@@ -36,6 +36,9 @@ pub struct Promise {
     /// True if no reader stops after the repair. The undo files of earlier releases do not say.
     #[serde(default)]
     frees_readers: bool,
+    /// True if the plan deletes messages to free a full disk.
+    #[serde(default)]
+    pub frees_space: bool,
     /// The number of intact messages in the edited files after the repair. It is `None` until they
     /// have been counted, and in the undo files of earlier releases.
     #[serde(default)]
@@ -61,6 +64,7 @@ impl Promise {
             release: options.map_err(Error::other)?.release,
             user_lost: Self::user_lost_by(plan),
             frees_readers: !plan.stops_reader(),
+            frees_space: plan.space_release().is_some(),
             intact_messages: None,
             all_nodes: None,
             notes: notes.into(),

@@ -71,6 +71,11 @@ impl RepairResult {
     fn read_back(&self, typed: &Args) -> Assessment {
         let mut args = typed.clone();
         args.command = Command::Recover;
+        let mut options = self.options.clone();
+        if self.promise.frees_space {
+            // A given usage is that from before the repair, so the disk is measured instead.
+            (args.options.disk_usage, options.disk_usage) = (None, None);
+        }
         if let WrittenTo::Copy { folder, .. } = &self.place {
             args.paths = vec![folder.clone()];
         }
@@ -103,7 +108,6 @@ impl RepairResult {
         match recover() {
             Ok((analysis, recovered)) => {
                 let promise_kept = others.map_err(unread).and_then(|others| {
-                    let options = self.options.clone();
                     (self.promise).ensure_kept(&analysis, options, others, typed.language)
                 });
                 (Some(recovered), promise_kept)
