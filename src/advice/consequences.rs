@@ -293,6 +293,7 @@ fn after_step_by_hand(finding: &Finding, as_it_is: &Consequence) -> Consequence 
         Cure::Nothing
         | Cure::Resend
         | Cure::Repair
+        | Cure::FinishRepair
         | Cure::ProvideFiles
         | Cure::ProvideMarker
         | Cure::ChoosePlan => Consequence::DependsOnStep,

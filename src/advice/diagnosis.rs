@@ -3,7 +3,7 @@
 use super::grounds::{Doubt, Grounds};
 use super::status::Concern;
 use super::steps::Procedure;
-use super::{AdvisedStep, Headline, Ledger, Problem, Question, Status};
+use super::{AdvisedStep, Headline, Ledger, Problem, Question, Status, StepKind};
 use crate::model::harm::Harm;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::basis::Basis;
@@ -99,6 +99,16 @@ impl Diagnosis {
     pub fn advises_repair(&self) -> bool {
         let mut steps = self.steps().iter().chain(self.steps_without_copy());
         steps.any(|step| step.repair().is_some())
+    }
+
+    /// Returns how many messages stay lost without another copy, although they can be exported.
+    pub(crate) fn intact_messages_to_export(&self) -> u64 {
+        let mut steps = self.steps_without_copy().iter().chain(self.steps());
+        let count = steps.find_map(|step| match step.kind {
+            StepKind::ExportIntact(count) => Some(count),
+            _ => None,
+        });
+        count.unwrap_or(0)
     }
 
     /// Returns what the advice assumes, and which absent input would change the action.

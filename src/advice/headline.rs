@@ -127,6 +127,7 @@ impl Grounds<'_> {
         let cost = self.cost_as_it_is();
         let loses_nothing = Harm::OF_LOSSES.iter().all(|harm| cost.of(*harm) == 0);
         self.problems.iter().any(is_earlier)
+            && !matches!(self.all_clear(), Err(Objection::AbsentFiles))
             && (loses_nothing && !self.remedies().any(Remedy::is_precaution)
                 || self.has_only_consumed_losses())
     }

@@ -17,6 +17,9 @@ use crate::contents::replicas::{
     ComparedLog, ComparedNode, IdentityKind, LogRepair, QuorumObstacle, Refusal, ReplicaComparison,
     ReplicaFix, ReplicaLogStatus,
 };
+use crate::model::effect::Cure;
+use crate::model::harm::Harm;
+use crate::model::ids;
 use crate::model::result::advice::{AdvisedAction, StatedLoss};
 use std::collections::BTreeSet;
 use std::mem::discriminant;
@@ -380,7 +383,7 @@ impl<'c> ClusterDiagnosis<'c> {
         });
         let logs = self.problems.iter().flat_map(|problem| &problem.logs);
         let explained: SortedSet<_> = logs.map(|log| &log.name).collect();
-        let is_repaired = self.needs(Need::Repair);
+        let (is_repaired, stops_consumers) = (self.needs(Need::Repair), self.stops_consumers());
         let mut own: SortedMap<_, (&NodeProblem, BTreeSet<usize>)> = SortedMap::new();
         for (index, node) in self.comparison.nodes.iter().enumerate() {
             // What else a node lacks shows only once it has its metadata and all its directories.
@@ -394,7 +397,8 @@ impl<'c> ClusterDiagnosis<'c> {
                     && (is_harmless || is_repaired);
                 // What else follows from unequal logs shows only once they are equal.
                 let is_premature = is_harmless && is_repaired && problem.lost_as_it_is == Some(0);
-                if !is_explained && !is_premature {
+                let is_said = stops_consumers && warns_of_running_consumers(problem);
+                if !is_explained && !is_premature && !is_said && !self.is_shared_damage(problem) {
                     let key = (is_harmless, problem.rank, &problem.sentence);
                     own.entry(key)
                         .or_insert((problem, BTreeSet::new()))
@@ -406,6 +410,27 @@ impl<'c> ClusterDiagnosis<'c> {
         for (problem, nodes) in own.into_values() {
             self.add(ClusterCause::Own(problem), Vec::new(), nodes);
         }
+    }
+
+    /// Returns true if a follower would repair `problem` by fetching entries again, although an
+    /// equal copy has the same damage and needs no repair for it.
+    fn is_shared_damage(&self, problem: &NodeProblem) -> bool {
+        let nodes = self.comparison.nodes.iter();
+        let mut others = nodes.flat_map(|node| &node.report.problems);
+        let mut differing = self.comparison.differing_logs();
+        problem.action == AdvisedAction::Repair
+            && !problem.logs.is_empty()
+            && differing.all(|log| !problem.logs.contains(&log.name))
+            && others.any(|other| {
+                other.action == AdvisedAction::Start
+                    && (&other.id, &other.logs) == (&problem.id, &problem.logs)
+            })
+    }
+
+    /// Returns true if consumers may have read messages that no disk has. Kafka's consumers detect
+    /// that by the leader epoch.
+    pub(crate) fn stops_consumers(&self) -> bool {
+        !self.comparison.has_partitions && self.comparison.resend_from_ms.is_some()
     }
 
     pub(crate) fn needs(&self, need: Need) -> bool {
@@ -542,6 +567,11 @@ impl<'c> ClusterDiagnosis<'c> {
             sum(|lost| lost.advised.or(lost.as_it_is)),
         )
     }
+}
+
+fn warns_of_running_consumers(problem: &NodeProblem) -> bool {
+    ids::find(&problem.id)
+        .is_some_and(|(_, effect)| (effect.harm, effect.cure) == (Harm::Skipped, Cure::Precaution))
 }
 
 /// Adds up a count of the logs that hold user messages.

@@ -289,7 +289,10 @@ impl Grounds<'_> {
         let resend = export
             .is_some()
             .then(|| follow_up(&lists, StepKind::Resend));
-        steps.extend(lists.into_iter().chain(export).chain(repairs));
+        // Producers have nothing to send if the export has every lost message.
+        let needs_list = export.is_none() || !self.are_all_losses_intact();
+        steps.extend(lists.into_iter().filter(|_| needs_list));
+        steps.extend(export.into_iter().chain(repairs));
         steps.extend(self.steps_in(Phase::Settings));
         let mut precautions = self.steps_in(Phase::Precaution);
         // The one export has the timed messages that were passed too.
@@ -369,6 +372,14 @@ impl Grounds<'_> {
                 .intact_lost_user_messages()
                 .saturating_sub(losses.remote)
                 .min(losses.permanently_lost_user_messages())
+        })
+    }
+
+    fn are_all_losses_intact(&self) -> bool {
+        let losses = Plan::best_local(self.plans).and_then(|plan| plan.expect.losses);
+        losses.is_some_and(|losses| {
+            losses.torn_bytes == 0
+                && losses.permanently_lost_user_messages() == self.intact_messages_that_stay_lost()
         })
     }
 

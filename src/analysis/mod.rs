@@ -166,6 +166,15 @@ impl Analysis {
         Self { invocation, ..self }
     }
 
+    /// Makes an unfinished repair a problem of the store. Call it before any question.
+    #[doc(hidden)]
+    pub fn reporting_unfinished_repair(mut self) -> Self {
+        if self.store().has_repair_mark() {
+            Rc::make_mut(&mut self.opened).report_unfinished_repair();
+        }
+        self
+    }
+
     /// Returns how the commands of the advice name the store.
     #[doc(hidden)]
     pub fn invocation(&self) -> &Invocation {

@@ -3,7 +3,7 @@
 
 use super::Analysis;
 use crate::broker::RecoveryOptions;
-use crate::broker::salvage::ExportSelection;
+use crate::broker::salvage::{ExportSelection, ExportSummary};
 use crate::broker::staging::StagedEdits;
 use crate::cluster::local::LocalLogs;
 use crate::cluster::peer::{Detail, Reply, Request, Result};
@@ -48,7 +48,7 @@ pub struct NodeRepair<'n> {
     /// The store after those changes, and its own repair.
     pub staged: &'n Analysis,
     pub own_plan: Option<usize>,
-    /// The user messages that only this node had, as JSON Lines, and their number.
+    /// The user messages that no log keeps, as JSON Lines, and their number.
     pub exports: FileSlice,
     pub exported: u64,
 }
@@ -101,7 +101,7 @@ impl ClusterNode {
             Request::Plan(logs, detail) => self.choose_own_plan(logs, *detail, progress)?,
             Request::Patch(logs) => {
                 for filter in self.logs.exports(logs).map_err(unread)? {
-                    self.export(filter, progress)?;
+                    self.export_overwritten(filter, progress)?;
                 }
                 return self.logs.answer(request);
             }
@@ -195,12 +195,47 @@ impl ClusterNode {
         Ok(summary)
     }
 
-    fn export(&mut self, filter: Filter, progress: OnProgress<'_>) -> Result<()> {
+    /// Exports messages that only this node has, before a patch overwrites them.
+    fn export_overwritten(&mut self, filter: Filter, progress: OnProgress<'_>) -> Result<()> {
         let analysis = self.staged_for(Detail::Startup);
         let selection = ExportSelection {
             only_lost: false,
             filter,
         };
+        match self.export(&analysis, &selection, progress)?.undecoded {
+            0 => Ok(()),
+            n => {
+                let facts = facts! { node = Fact::path(&self.name), n = n };
+                Err(Explanation::new("unexported", facts))
+            }
+        }
+    }
+
+    /// Exports the delayed, timed and transactional messages whose delivered copy no node has, from
+    /// their originals. A commit log with fillers no longer shows that loss.
+    fn export_originals(&mut self, progress: OnProgress<'_>) -> Result<()> {
+        let analysis = self.staged(Some(1));
+        let diagnosis = analysis.diagnosis(progress);
+        let diagnosis = diagnosis.map_err(|why| failed(&self.name, why))?;
+        // The step that exports the other lost messages finds these too.
+        if diagnosis.intact_messages_to_export() > 0 {
+            return Ok(());
+        }
+        let repaired = analysis.after_repair(progress);
+        let repaired = repaired.map_err(|why| failed(&self.name, why))?;
+        let selection = ExportSelection {
+            only_lost: true,
+            filter: Filter::default(),
+        };
+        self.export(&repaired, &selection, progress).map(drop)
+    }
+
+    fn export(
+        &mut self,
+        analysis: &Analysis,
+        selection: &ExportSelection,
+        progress: OnProgress<'_>,
+    ) -> Result<ExportSummary> {
         let mut written = Ok(());
         let mut write = |line: &str| {
             if written.is_ok() {
@@ -210,14 +245,11 @@ impl ClusterNode {
                     .map(drop);
             }
         };
-        let summary = analysis.export(&selection, &mut write, progress);
+        let summary = analysis.export(selection, &mut write, progress);
         let summary = summary.map_err(|why| failed(&self.name, why))?;
-        if summary.undecoded > 0 {
-            let facts = facts! { node = Fact::path(&self.name), n = summary.undecoded };
-            return Err(Explanation::new("unexported", facts));
-        }
         self.exported = self.exported.saturating_add(summary.exported);
-        written.map_err(unread)
+        written.map_err(unread)?;
+        Ok(summary)
     }
 
     /// Returns the edits of the best repair for a node that has the only copy.
@@ -250,6 +282,8 @@ impl ClusterNode {
         if self.logs.identity().has_partitions {
             self.settings
                 .extend(edits.iter().filter(|edit| edit.path().is_none()).cloned());
+        } else {
+            self.export_originals(progress)?;
         }
         self.logs.stage(logs, edits.iter()).map_err(unread)
     }

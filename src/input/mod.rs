@@ -17,6 +17,7 @@ mod misplaced_folders;
 pub(crate) mod missing;
 mod nodes;
 mod owners;
+mod repair_mark;
 mod scanners;
 mod server_log;
 mod settings_file;

@@ -42,10 +42,9 @@ impl BrokerList<'_> {
             opened.findings.extend(warnings.cloned());
             Some((node.to_string(), opened))
         };
-        node_folders(&folders)
-            .into_iter()
-            .filter_map(open)
-            .collect()
+        let mut nodes = node_folders(&folders);
+        nodes.extend(folders_of_wiped_nodes(input, &nodes));
+        nodes.into_iter().filter_map(open).collect()
     }
 
     /// Returns the stores of the other nodes in an input. `folders` are all its stores, and
@@ -112,6 +111,25 @@ fn node_folders(stores: &[StorePath]) -> BTreeSet<StorePath> {
         (!name.is_empty()).then(|| common_ancestor.join(name))
     };
     stores.iter().filter_map(node_folder_of).collect()
+}
+
+/// Returns the folders beside `nodes` that have the same settings file as all of those. A node that
+/// has lost its directories has nothing else by which to recognise it.
+fn folders_of_wiped_nodes(input: &Store, nodes: &BTreeSet<StorePath>) -> Vec<StorePath> {
+    let Some(first) = nodes.first() else {
+        return Vec::new();
+    };
+    let has = |folder: &StorePath, name: &str| input.get(&folder.join(name)).is_some();
+    let mut names = input.list(first).unwrap_or_default();
+    names.retain(|entry| {
+        let name = entry.name.as_str();
+        let is_settings =
+            name.ends_with(".conf") || name.ends_with(".properties") && name != "meta.properties";
+        is_settings && nodes.iter().all(|node| has(node, name))
+    });
+    let beside = input.dirs().filter(|dir| dir.parent() == first.parent());
+    let with_settings = beside.filter(|dir| names.iter().any(|entry| has(dir, &entry.name)));
+    with_settings.cloned().collect()
 }
 
 #[cfg(test)]

@@ -44,6 +44,8 @@ pub(crate) enum Cure {
     Configure,
     /// Stopping the broker that runs on the files.
     StopBroker,
+    /// Completing or reverting a repair that was interrupted.
+    FinishRepair,
     FreeSpace,
     OtherVersion,
     /// Moving or replacing files that no repair may delete, or pointing the broker at them.
@@ -78,7 +80,7 @@ impl Effect {
 
     /// Returns true if the simulated startup means little until the finding is cured.
     pub fn precedes_startup(self) -> bool {
-        self.cure == Cure::MoveFiles
+        matches!(self.cure, Cure::MoveFiles | Cure::FinishRepair)
             || self.harm == Harm::FailedStartup
                 && matches!(self.cure, Cure::FreeSpace | Cure::OtherVersion)
     }

@@ -270,6 +270,18 @@ impl Store {
             .collect()
     }
 
+    /// A repair keeps this file in each directory from before its first change until the result is
+    /// verified or reverted.
+    #[doc(hidden)]
+    pub const REPAIR_MARK: &str = ".storescope-repair";
+
+    /// Returns true if any directory has [`Self::REPAIR_MARK`].
+    #[doc(hidden)]
+    pub fn has_repair_mark(&self) -> bool {
+        let marks = self.in_each_directory(&StorePath::new(Self::REPAIR_MARK));
+        !marks.is_empty()
+    }
+
     /// Sets the stores of other nodes with the same logs. A repair plan may then replace damaged
     /// ranges with their data.
     pub fn set_replicas(&mut self, replicas: Vec<Store>) {

@@ -403,6 +403,7 @@ impl<H: WorkerHost> RequestHandler<H> {
         let (edited, loss_baseline) = apply_edits(&opened.store, options)?;
         let input = std::mem::replace(&mut opened.store, edited);
         opened.findings.extend(edit_findings(options));
+        opened.report_unfinished_repair();
         self.send(&Response::Opened(Box::new(store_summary(
             summaries, &opened,
         ))));

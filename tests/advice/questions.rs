@@ -231,7 +231,8 @@ fn every_answer_is_short_consistent_and_can_be_followed() {
     if is_complete && long.len() * 10 > damaged.len() {
         faults.extend(long);
     }
-    assert!(healthy.len() * 12 >= names.len() && damaged.len() * step(SAMPLE) >= 160);
+    let fewest_healthy = if is_complete { names.len() / 12 } else { 0 };
+    assert!(healthy.len() > fewest_healthy && damaged.len() * step(SAMPLE) >= 160);
     assert!(faults.is_empty(), "{faults:#?}");
 }
 

@@ -351,3 +351,14 @@ fn all_nodes_stay_held_if_the_result_breaks_a_promise() {
         cluster.expect(REVERT, 0);
     }
 }
+
+#[test]
+fn a_half_repaired_store_gets_no_advice_to_start() {
+    let node = interrupt(&ALONE);
+    let said = node.expect("recover", 1);
+    assert!(shows(&said, "summary.wait.repair-unfinished"), "{said}");
+    assert!(!said.contains("Start the broker"), "{said}");
+    node.expect(ALONE.repair, 0);
+    let said = printed(&node.run("recover"));
+    assert!(said.starts_with("Start the broker"), "{said}");
+}

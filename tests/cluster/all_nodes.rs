@@ -37,6 +37,12 @@ fn ends(comparison: &Value) -> Vec<Option<i64>> {
 /// One command gives every node the longest logs, releases `guard`, and can be undone.
 #[track_caller]
 fn assert_is_made_equal(cluster: &Cluster) {
+    assert_is_made_equal_with_status(cluster, 0);
+}
+
+/// The status is 1 if the repair exports messages, which must then be sent again.
+#[track_caller]
+fn assert_is_made_equal_with_status(cluster: &Cluster, status: i32) {
     let (files, before) = (cluster.files(), cluster.comparison());
     assert!(
         cluster
@@ -44,7 +50,7 @@ fn assert_is_made_equal(cluster: &Cluster) {
             .contains("--in-place --undo undo")
     );
     assert_eq!(cluster.files(), files);
-    cluster.expect(REPAIR, 0);
+    cluster.expect(REPAIR, status);
     cluster.assert_equal_logs();
     let after = cluster.comparison();
     assert_eq!(after["advice"]["action"], "start", "{}", after["problems"]);
@@ -112,16 +118,16 @@ fn guard_trusts_a_repair_only_until_the_files_change() {
 
 #[test]
 fn damage_that_every_node_has_gets_the_same_filler() {
-    for (name, file) in [
-        ("kafka-mixed-tails", SEGMENT),
-        ("rocketmq-master-behind", LAST_FILE),
+    for (name, file, status) in [
+        ("kafka-mixed-tails", SEGMENT, 0),
+        ("rocketmq-master-behind", LAST_FILE, 1),
     ] {
         let cluster = Cluster::unpack(name);
         for (store, offset) in cluster.stores.iter().zip([4096, 5000, 3000]) {
             overwrite(&cluster.path(store).join(file), offset, &[0; 4096]);
         }
         assert!(problem_ids(&cluster.comparison()).contains(&"damaged-everywhere"));
-        assert_is_made_equal(&cluster);
+        assert_is_made_equal_with_status(&cluster, status);
     }
 }
 
@@ -139,7 +145,7 @@ fn the_only_copy_of_a_tail_is_repaired_and_then_shared() {
         100_041,
         &[0; 1500],
     );
-    assert_is_made_equal(&cluster);
+    assert_is_made_equal_with_status(&cluster, 1);
 }
 
 #[test]

@@ -172,7 +172,7 @@ fn an_incomplete_archive_of_nodes_is_reported() {
 fn an_empty_commit_log_replaces_no_other() {
     let text = report(&Cluster::unpack("rocketmq-empty-replica"), "report.md", "");
     assert!(
-        text.contains("do not copy it over") && !text.contains("replace it"),
+        text.contains("`node-1` has no message") && !text.contains("a copy of `node-1`"),
         "{text}"
     );
 }

@@ -1,6 +1,6 @@
 //! The totals of a cluster promise no more than the steps keep, and each step appears once.
 
-use crate::support::cluster::{Cluster, REPAIR};
+use crate::support::cluster::{Cluster, REPAIR, printed};
 use crate::support::incidents::incident;
 use crate::support::scratch::stdout;
 use crate::support::texts::shows;
@@ -66,4 +66,47 @@ fn nodes_that_differ_are_not_called_the_same_while_a_replica_is_absent() {
     let compared = intact.run(&format!("replicas {}", damaged.store.display()));
     let said = stdout(&compared);
     assert!(shows(said, "cluster.head.absent-unequal"), "{said}");
+}
+
+/// Overwrites the same bytes of one commit log file on both nodes of `rocketmq-master-behind`.
+fn damage_both(cluster: &Cluster, file: u64, damage: impl Fn(&mut [u8])) {
+    for node in ["m", "s"] {
+        let path = cluster.path(&format!("{node}/store/commitlog/{file:020}"));
+        let mut bytes = fs::read(&path).unwrap();
+        damage(&mut bytes);
+        fs::write(path, bytes).unwrap();
+    }
+}
+
+#[test]
+fn a_slave_need_not_fetch_a_message_that_is_torn_on_its_master_too() {
+    let cluster = Cluster::unpack("rocketmq-master-behind");
+    cluster.expect(REPAIR, 0);
+    damage_both(&cluster, 1835008, |bytes| {
+        let end = bytes.iter().rposition(|byte| *byte != 0).unwrap();
+        bytes[end - 40..].fill(0);
+    });
+    let comparison = cluster.comparison();
+    assert_eq!(comparison["advice"]["action"], "start", "{comparison}");
+}
+
+#[test]
+fn a_delayed_message_is_exported_if_no_node_has_its_delivered_copy() {
+    let cluster = Cluster::unpack("rocketmq-master-behind");
+    damage_both(&cluster, 786432, |bytes| {
+        bytes[884632 - 786432..][..200].fill(0);
+    });
+    cluster.expect(REPAIR, 1);
+    let exported = cluster.exported("undo");
+    let keys = Vec::from_iter(exported.iter().map(|line| &line["keys"]));
+    assert_eq!(keys, ["Adelay1936"]);
+}
+
+#[test]
+fn the_consumers_are_stopped_by_one_step() {
+    let cluster = Cluster::unpack("rocketmq-master-behind");
+    cluster.expect(REPAIR, 0);
+    fs::write(cluster.path("s/store/config/consumerOffset.json"), "").unwrap();
+    let said = printed(&cluster.run("replicas"));
+    assert_eq!(said.matches("Stop the consumers").count(), 1, "{said}");
 }

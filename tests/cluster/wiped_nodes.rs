@@ -135,3 +135,11 @@ fn an_empty_broker_without_metadata_starts_last() {
         assert!(said.contains("--all-topic-partitions"), "{said}");
     }
 }
+
+#[test]
+fn a_wiped_node_in_a_folder_of_nodes_is_compared_too() {
+    let cluster = Cluster::with_nodes("kafka-controllers-empty", ".");
+    let comparison = cluster.comparison();
+    assert_eq!(comparison["nodes"].as_array().unwrap().len(), 7);
+    assert!(problem_ids(&comparison).contains(&"lost-quorum"));
+}

@@ -419,8 +419,9 @@ fn a_wiped_controller_gets_the_newest_copy_of_a_broker() {
 #[test]
 fn a_new_controller_gets_nothing_while_another_voter_may_have_the_log() {
     let state = "data/__cluster_metadata-0/quorum-state";
-    let second_voter =
-        format!(r#"sed 's/"voterId":9/&}},{{"voterId":8/' {state} > new; mv new {state}"#);
+    let second_voter = format!(
+        r#"sed 's/"voterId":9/&}},{{"voterId":8/; s/"leaderId":9/"leaderId":8/' {state} > new; mv new {state}"#
+    );
     let with_log = "; cp -r ctl two; cp -r data/__cluster* two; sed s/node.id=9/node.id=8/ ctl/meta.properties > two/meta.properties";
     for (more, nodes) in [("", "data ctl"), (with_log, "data ctl two")] {
         let host = Host::new(

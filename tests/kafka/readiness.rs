@@ -85,6 +85,18 @@ fn a_group_is_reset_if_its_partition_starts_empty() {
     assert_says(&store, &["write that ID into its partition.metadata"]);
 }
 
+#[test]
+fn absent_partitions_need_no_backup_if_other_replicas_are_in_sync() {
+    let store = Scratch::unpack("incidents/kafka-replica-3-page-zeroed");
+    assert_says(&store, &["that another node leads each absent partition"]);
+    // This node has the only copy of one of its partitions.
+    let store = Scratch::unpack("incidents/kafka-replica-1-intact");
+    assert_says(
+        &store,
+        &["restored 106 absent partitions, such as scratch-0"],
+    );
+}
+
 /// Kafka 4.0.0 exited on level 4.
 #[test]
 fn only_the_release_that_checks_the_bootstrap_level_fails_on_it() {

@@ -119,7 +119,7 @@ fn with_store(mut args: Args, command: impl FnOnce(&Args, Analysis) -> ExitCode)
         )),
         Ok(analysis) => {
             input::note_unfinished_repair(&args, &analysis);
-            command(&args, analysis)
+            command(&args, analysis.reporting_unfinished_repair())
         }
         Err(error) => usage_error(&error),
     }

@@ -15,8 +15,7 @@ use storescope::language::keys;
 use storescope::model::{Fact, Facts};
 use storescope::store::{ReadError, Store, StorePath};
 
-/// It exists from before the first change until the result is verified or reverted.
-pub const INTERRUPTED: &str = ".storescope-repair";
+pub const INTERRUPTED: &str = Store::REPAIR_MARK;
 /// It says that no other node has what this one lacks, and holds the [`fingerprint`] of the files
 /// for which that is true.
 pub const EQUAL: &str = ".storescope-equal";
@@ -182,13 +181,6 @@ impl Mark {
             facts! { path = Fact::path(files.join(", ")) },
         )
     }
-}
-
-/// Returns true if the store has a mark, also in an archive.
-pub fn is_interrupted(store: &Store) -> bool {
-    !store
-        .in_each_directory(&StorePath::new(INTERRUPTED))
-        .is_empty()
 }
 
 /// Returns true if the files are as a repair of all nodes has left them.

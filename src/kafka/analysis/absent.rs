@@ -13,6 +13,7 @@ use crate::kafka::open::leader_epochs::read_leader_epochs;
 use crate::kafka::open::replicas::NodeReplicationState;
 use crate::kafka::topics;
 use crate::model::result::claim::{Checked, ClaimSubject};
+use crate::model::result::effects::ReplicationRole;
 use crate::model::result::partition::PartitionFate;
 use crate::model::{Finding, Location, Severity};
 use crate::store::{Store, StorePath};
@@ -97,8 +98,17 @@ impl AbsenceCheck<'_> {
                 absent.remove(&StorePath::new(&name.topic_partition()));
             }
         }
-        let listed = users_first(Vec::from_iter(&absent), |dir| dir).map(|dir| {
-            let facts = facts! { path = dir, partitions = absent.len() };
+        let is_follower =
+            |dir: &StorePath| self.replicas.partition_replication(dir) == ReplicationRole::Follower;
+        let are_refetched = absent.iter().all(is_follower);
+        // The first partition is named in the headline, so it should be one that needs a backup.
+        let mut dirs = Vec::from_iter(&absent);
+        dirs.order_by_key(|dir| is_follower(dir));
+        let listed = users_first(dirs, |dir| dir).map(|dir| {
+            let mut facts = facts! { path = dir, partitions = absent.len() };
+            if are_refetched {
+                facts.extend(facts! { refetched = absent.len() });
+            }
             let place = Some(Location::missing(dir));
             Finding::new(ids::K_PARTITIONS_ABSENT, Severity::Warning, place, facts)
         });

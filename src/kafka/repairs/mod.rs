@@ -379,17 +379,12 @@ fn restore_topic_ids(store: &Store, policy: &ReleaseBehavior) -> Result<Option<R
     Ok((!edits.is_empty()).then(|| Repair::new(ids::REPAIR_TOPIC_ID_BACK, edits)))
 }
 
-/// Returns the topic id of the metadata log and of each partition in it, by a name such as
-/// `orders-0`.
+/// Returns the topic id of each partition in the metadata log, by a name such as `orders-0`.
 fn topic_ids(store: &Store) -> Result<BTreeMap<String, String>, ReadError> {
     let image = ClusterImage::read_past_damage(store)?;
     let partitions = image.iter().flat_map(ClusterImage::partitions);
     let ids = partitions.map(|(topic, id, number, _)| (format!("{topic}-{number}"), id.to_owned()));
-    let own = (
-        layout::METADATA_DIR.to_owned(),
-        layout::METADATA_TOPIC_ID.to_owned(),
-    );
-    Ok(ids.chain([own]).collect())
+    Ok(ids.collect())
 }
 
 /// Returns the right contents of the `partition.metadata` at `path`, from the metadata log's `ids`
@@ -399,7 +394,9 @@ fn partition_metadata(
     ids: &BTreeMap<String, String>,
     path: &StorePath,
 ) -> Result<Option<HexBytes>, ReadError> {
-    match ids.get(path.parent().as_str()) {
+    let dir = path.parent();
+    let fixed = (dir.as_str() == layout::METADATA_DIR).then_some(layout::METADATA_TOPIC_ID);
+    match fixed.or(ids.get(dir.as_str()).map(String::as_str)) {
         Some(id) => Ok(Some(HexBytes(
             format!("version: 0\ntopic_id: {id}").into_bytes(),
         ))),

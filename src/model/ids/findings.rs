@@ -63,6 +63,11 @@ findings! {
         pub(crate) K_ZOOKEEPER_REMOVED = "k-zookeeper-removed",
     }
 
+    // The files are not yet those on which the broker should start.
+    [Running, LostMessages, Measured, FinishRepair] {
+        pub(crate) REPAIR_UNFINISHED = "repair-unfinished",
+    }
+
     // Startup fails.
     [NextStartup, FailedStartup, Measured, FreeSpace] {
         pub(crate) K_NO_SPACE = "k-no-space" as FullDisk,
@@ -216,12 +221,12 @@ findings! {
     [AsMaster, Unserved, Measured, Precaution] {
         pub(crate) DELAY_OFFSET_STUCK = "delay-offset-stuck",
         pub(crate) DELAY_OFFSET_UNSET = "delay-offset-unset" in CommittedOffsets,
-        pub(crate) LIGHT_QUEUE_GAP = "light-queue-gap",
         pub(crate) LIGHT_QUEUES_DISABLED = "light-queues-disabled",
         pub(crate) TIMER_DISABLED = "timer-disabled" in Timer,
         pub(crate) TIMER_AHEAD = "timer-ahead" in Timer,
     }
     [AsMaster, Unserved, Measured, AfterStartup] {
+        pub(crate) LIGHT_QUEUE_GAP = "light-queue-gap",
         pub(crate) POSITIONS_TOPIC_GONE = "positions-topic-gone" in Topics,
         pub(crate) POSITIONS_QUEUES_HIDDEN = "positions-queues-hidden" as WithholdsMessages in Topics,
     }

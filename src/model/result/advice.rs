@@ -96,6 +96,7 @@ impl AdvisedAction {
             Cure::RepairOrRestore | Cure::Restore | Cure::RestoreLog => Self::Restore,
             Cure::Configure
             | Cure::StopBroker
+            | Cure::FinishRepair
             | Cure::FreeSpace
             | Cure::OtherVersion
             | Cure::MoveFiles => Self::Configure,

@@ -351,7 +351,8 @@ impl Plan {
     }
 
     /// Returns the note that the plan deletes consumed messages to free a disk, if it does.
-    pub(crate) fn space_release(&self) -> Option<&Finding> {
+    #[doc(hidden)]
+    pub fn space_release(&self) -> Option<&Finding> {
         self.notes
             .iter()
             .find(|note| note.is(FindingRole::ReleasesSpace))

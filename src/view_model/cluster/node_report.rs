@@ -1,6 +1,6 @@
 //! Words a node's own diagnosis in every language, because it is shown on another host.
 
-use crate::advice::{Problem, StepKind, concerns_log_entries};
+use crate::advice::{Problem, concerns_log_entries};
 use crate::contents::node_report::{NodeProblem, NodeReport, ProblemLabels};
 use crate::language::Language;
 use crate::model::result::advice::AdvisedAction;
@@ -50,10 +50,8 @@ pub(crate) fn describe(
     let diagnosis = diagnosed.diagnosis;
     for step in own_steps(diagnosis.steps(), diagnosis.steps_without_copy()) {
         (report.later_findings).extend(step.findings_after_startup().cloned());
-        if let StepKind::ExportIntact(count) = step.kind {
-            report.exportable = count;
-        }
     }
+    report.exportable = diagnosis.intact_messages_to_export();
     report
 }
 

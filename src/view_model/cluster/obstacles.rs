@@ -190,11 +190,13 @@ impl ClusterWords<'_> {
                 self.sentence(keys::CLUSTER_STEP_GIVE_UP, facts.clone())
             }
             Refusal::Detached { .. } => self.sentence(keys::CLUSTER_STEP_EMPTY, facts.clone()),
+            Refusal::OtherEpochs { .. } if self.has_controller() => {
+                self.sentence(keys::CLUSTER_OTHERWISE_UNCLEAN_MASTER, facts! {})
+            }
             _ => Sentence::default(),
         };
         let replaces_store = match refusal {
-            Refusal::Detached { other, .. } => has_entries(other),
-            Refusal::Unrelated { .. } | Refusal::NoWinner { .. } => true,
+            Refusal::Detached { .. } | Refusal::Unrelated { .. } | Refusal::NoWinner { .. } => true,
             Refusal::StaleFolder { .. }
             | Refusal::OtherEpochs { .. }
             | Refusal::UnreadEpochs { .. } => false,

@@ -4,7 +4,7 @@ use super::commands::{unclean_election, unclean_election_of_all};
 use super::words::{ClusterWords, repair_command};
 use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
 use crate::collections::{SortedMap, SortedSet};
-use crate::contents::replicas::{IdentityKind, Refusal};
+use crate::contents::replicas::IdentityKind;
 use crate::facts;
 use crate::language::{Sentence, keys};
 use crate::model::Fact;
@@ -103,10 +103,6 @@ impl ClusterWords<'_> {
         let obstacles = || self.indexes_where(|problem| problem.need() == Need::Obstacle);
         let mut steps = Vec::new();
         let mut logs = self.diagnosis.comparison.logs.iter();
-        let mut refusals = logs.clone().map(|log| log.repair.refusal);
-        if refusals.any(|refusal| matches!(refusal, Some(Refusal::OtherEpochs { .. }))) {
-            steps.extend(self.unclean_master_step());
-        }
         if logs.any(|log| log.truncated_by_newest_epoch().is_some()) {
             let resend = self.sentence(keys::CLUSTER_STEP_RESEND_FORK, facts! {});
             steps.push(step(resend, obstacles(), []));
@@ -208,8 +204,7 @@ impl ClusterWords<'_> {
 
     fn startup_steps(&self) -> Vec<DescribedStep> {
         let (comparison, mut steps) = (self.diagnosis.comparison, Vec::new());
-        // Kafka's consumers detect a truncation by the leader epoch.
-        if !comparison.has_partitions && comparison.resend_from_ms.is_some() {
+        if self.diagnosis.stops_consumers() {
             steps.push(self.plain_step(keys::CLUSTER_STEP_STOP_CONSUMERS, facts! {}));
         }
         if !comparison.gone.ids.is_empty() {
@@ -234,16 +229,16 @@ impl ClusterWords<'_> {
             steps.push(step(elect, Vec::new(), [unclean_election_of_all()]));
             steps.push(self.plain_step(keys::CLUSTER_STEP_START_LAST, facts));
         }
-        if !comparison.gone.ids.is_empty() {
-            steps.extend(self.unclean_master_step());
+        if !comparison.gone.ids.is_empty() && self.has_controller() {
+            steps.push(self.plain_step(keys::CLUSTER_STEP_UNCLEAN_MASTER, facts! {}));
         }
         steps
     }
 
-    /// Only RocketMQ's controller knows whether the node that must lead was in sync.
-    fn unclean_master_step(&self) -> Option<DescribedStep> {
-        (self.diagnosis.comparison.identity == Some(IdentityKind::BrokerIdentity))
-            .then(|| self.plain_step(keys::CLUSTER_STEP_UNCLEAN_MASTER, facts! {}))
+    /// Returns true in RocketMQ's controller mode, where only the controller knows whether the node
+    /// that must lead was in sync.
+    pub(super) fn has_controller(&self) -> bool {
+        self.diagnosis.comparison.identity == Some(IdentityKind::BrokerIdentity)
     }
 
     /// An unclean election loses nothing only if every copy that can win it is complete.

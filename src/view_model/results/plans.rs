@@ -2,7 +2,6 @@
 
 use super::losses;
 use crate::broker::RecoveryOptions;
-use crate::collections::SortedSet;
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Language, Sentence, keys, numbers};
@@ -24,25 +23,34 @@ pub fn instructions(plan: &Plan, language: Language) -> Vec<Sentence> {
 
 /// Returns the instruction for one repair.
 pub fn repair_instruction(remedy: &Repair, language: Language) -> Sentence {
-    repair_text(&format!("remedy.{}", remedy.id), remedy, language)
+    repair_text(&format!("remedy.{}", remedy.id), &remedy.edits, language)
 }
 
 /// Returns a clause for each different change that `plan` makes to the files.
 pub(crate) fn changes_to_files(plan: &Plan, language: Language) -> Vec<String> {
-    let keys = (plan.remedies.iter()).map(|repair| (repair, format!("change.{}", repair.id)));
-    let worded = keys.filter(|(_, key)| language.find(key).is_some());
-    let clauses = worded.map(|(repair, key)| repair_text(&key, repair, language).to_string());
-    let mut seen = SortedSet::new();
-    clauses.filter(|it| seen.insert(it.clone())).collect()
+    let mut changes: Vec<(String, Vec<Edit>)> = Vec::new();
+    for repair in &plan.remedies {
+        let key = format!("change.{}", repair.id);
+        let template = language.find(&key);
+        match (changes.iter_mut()).find(|(other, _)| language.find(other) == template) {
+            Some((_, edits)) => edits.extend_from_slice(&repair.edits),
+            None => changes.extend(template.map(|_| (key, repair.edits.clone()))),
+        }
+    }
+    let clause = |(key, edits): (String, Vec<Edit>)| repair_text(&key, &edits, language);
+    changes
+        .into_iter()
+        .map(|it| clause(it).to_string())
+        .collect()
 }
 
-fn repair_text(key: &str, remedy: &Repair, language: Language) -> Sentence {
-    let written = remedy.edits.iter().map(|edit| match edit {
+fn repair_text(key: &str, edits: &[Edit], language: Language) -> Sentence {
+    let written = edits.iter().map(|edit| match edit {
         Edit::Write { bytes, .. } => bytes.0.len(),
         _ => 0,
     });
     let bytes = written.fold(0, usize::saturating_add);
-    let mut facts = facts! { names = list_changed_files(&remedy.edits, language), bytes = bytes };
+    let mut facts = facts! { names = list_changed_files(edits, language), bytes = bytes };
     facts.extend((bytes > 0).then(|| ("written".into(), bytes.into())));
     language.sentence(key, &facts)
 }

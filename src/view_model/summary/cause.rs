@@ -7,7 +7,9 @@ use crate::facts;
 use crate::language::{FindingText, Sentence, TextStyle, keys};
 use crate::model::Finding;
 use crate::model::Scope;
+use crate::model::effect::Cure;
 use crate::model::finding::FindingRole;
+use crate::model::harm::Harm;
 use crate::model::replay::reserved_names::is_built_in_group;
 use crate::model::result::damage::DamageKind;
 use crate::model::result::problem::{Cause, CauseKind, Problem, Remedy};
@@ -107,12 +109,39 @@ pub(super) fn describe_consequences(context: &SummaryContext<'_>, problem: &Prob
         sentence.then(others)
     };
     let first_of_kind = findings.clone().filter(|it| seen.insert(&it.id));
-    let (of_repair, of_startup): (Vec<_>, Vec<_>) =
+    let (caused, of_startup): (Vec<_>, Vec<_>) =
         first_of_kind.partition(|finding| finding.is_after_repair());
-    let [of_repair, of_startup] =
-        [of_repair, of_startup].map(|findings| join_sentences(findings.into_iter().map(describe)));
-    let of_repair = of_repair.map(|text| context.text(keys::SUMMARY_AFTER_REPAIR).then(text));
-    join_sentences(of_startup.into_iter().chain(of_repair)).unwrap_or_default()
+    let (prevented, lasting): (Vec<_>, Vec<_>) =
+        (of_startup.into_iter()).partition(|finding| is_prevented(context, finding));
+    let groups = [
+        (Sentence::default(), lasting),
+        (context.text(keys::SUMMARY_WITHOUT_REPAIR), prevented),
+        (context.text(keys::SUMMARY_AFTER_REPAIR), caused),
+    ];
+    let groups = groups.into_iter().filter_map(|(lead, findings)| {
+        Some(lead.then(join_sentences(findings.into_iter().map(describe))?))
+    });
+    join_sentences(groups).unwrap_or_default()
+}
+
+/// Returns true if the steps repair the store, and nothing of the finding's harm remains: the plan
+/// counts none, and no other step deals with it.
+fn is_prevented(context: &SummaryContext<'_>, finding: &Finding) -> bool {
+    let problems = context.diagnosis.problems().iter();
+    let mut of_steps = problems
+        .flat_map(|it| &it.remedies)
+        .filter_map(Remedy::finding);
+    let (Some(plan), Some(effect)) = (context.applied_plan(), finding.effect()) else {
+        return false;
+    };
+    // A plan counts the messages that no queue serves among the lost ones.
+    let harm = match effect.harm {
+        Harm::Unserved => Harm::LostMessages,
+        other => other,
+    };
+    matches!(effect.cure, Cure::Repair | Cure::AfterStartup)
+        && plan.amount_of(harm) == 0
+        && of_steps.all(|other| other.id != finding.id)
 }
 
 fn is_of_brokers_own_group(finding: &Finding) -> bool {

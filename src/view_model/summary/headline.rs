@@ -141,7 +141,8 @@ fn action_and_reason(context: &SummaryContext<'_>) -> (Tone, Sentence) {
             ),
         ),
         Headline::AllClear(proof) => all_clear_headline(context, proof),
-        Headline::Start(objection @ (Objection::Precaution | Objection::Expiry(_))) => (
+        Headline::Start(Objection::Precaution) => (Tone::Trusted, precaution_headline(context)),
+        Headline::Start(objection @ Objection::Expiry(_)) => (
             Tone::Trusted,
             start_headline(context, objection).then(harm_without_steps(context)),
         ),
@@ -158,9 +159,10 @@ fn action_and_reason(context: &SummaryContext<'_>) -> (Tone, Sentence) {
                 Some(effect) => describe_repair(context, effect, *reason),
                 None => unavoidable_losses(context, *reason),
             };
+            let further = matches!(reason, WaitReason::Harm(..)).then(|| further_harm(context));
             (
                 Tone::Lost,
-                headline.then(rest).then(further_harm(context, *reason)),
+                headline.then(rest).then(further.unwrap_or_default()),
             )
         }
     }
@@ -197,9 +199,9 @@ pub(super) fn is_only_unsimulated(context: &SummaryContext<'_>) -> bool {
 }
 
 /// Names a harm that no count of lost messages includes.
-fn further_harm(context: &SummaryContext<'_>, reason: WaitReason) -> Sentence {
+fn further_harm(context: &SummaryContext<'_>) -> Sentence {
     let problems = context.diagnosis.problems().iter();
-    let problems = problems.filter(|it| it.is_cause() && matches!(reason, WaitReason::Harm(..)));
+    let problems = problems.filter(|it| it.is_cause());
     let mut findings = problems.flat_map(|problem| &problem.findings);
     let text = findings.find_map(|it| context.finding_text(FindingText::AlsoHeadline, it));
     text.unwrap_or_default()
@@ -215,15 +217,18 @@ fn all_clear_headline(context: &SummaryContext<'_>, _proof: &AllClear) -> (Tone,
 /// Says when the precautions are due, and what a fault repeats in spite of them.
 fn precaution_headline(context: &SummaryContext<'_>) -> Sentence {
     let diagnosis = context.diagnosis;
-    if starts_first(context) {
-        return context.text(keys::SUMMARY_START_AFTER_STEPS);
-    }
-    match repeats_in_headline(context) {
-        0 => context.text(keys::SUMMARY_START_PRECAUTION),
+    let key = match repeats_in_headline(context) {
+        0 if starts_first(context) => keys::SUMMARY_START_AFTER_STEPS,
+        0 => keys::SUMMARY_START_PRECAUTION,
         n => {
             let facts = context.amount(n, diagnosis.has_uncounted_redeliveries());
-            context.sentence(keys::SUMMARY_START_REPEATS, &facts)
+            let repeats = context.sentence(keys::SUMMARY_START_REPEATS, &facts);
+            return repeats.then(harm_without_steps(context));
         }
+    };
+    match diagnosis.harm_without_steps() {
+        Some(harm) => with_harm(context, key, harm),
+        None => context.text(key),
     }
 }
 
@@ -250,7 +255,10 @@ fn start_headline(context: &SummaryContext<'_>, objection: &Objection) -> Senten
                 keys::SUMMARY_START_ALTERED,
             ),
             Harm::AbortedDelivered => context.count_sentence(keys::SUMMARY_START_ABORTED, amount),
-            Harm::Refetch => context.count_sentence(keys::SUMMARY_START_REFETCHES, amount),
+            Harm::Refetch => {
+                let refetches = context.count_sentence(keys::SUMMARY_START_REFETCHES, amount);
+                refetches.then(further_harm(context))
+            }
             Harm::LostInternal => internal_loss_headline(context),
             _ => context.text(keys::SUMMARY_START_STUCK),
         },

@@ -15,11 +15,14 @@ use crate::model::result::problem::Remedy;
 /// Returns the premises of single steps, which would do harm without them, and then those of the
 /// diagnosis.
 pub(super) fn describe_questions(context: &SummaryContext<'_>) -> Vec<OpenQuestion> {
-    let premises = context.diagnosis.questions().iter();
-    let premises = premises.map(|question| describe_question(context, question));
     let steps = context.diagnosis.steps().iter();
-    let of_steps = steps.filter_map(|step| question_of_step(context, step));
-    of_steps.chain(premises).collect()
+    let mut questions = Vec::from_iter(steps.filter_map(|step| question_of_step(context, step)));
+    // A step with a question of its own restores nothing, so it needs no copy.
+    let needs_copy = questions.is_empty();
+    let premises = context.diagnosis.questions().iter();
+    let premises = premises.filter(|it| needs_copy || it.assumption != Assumption::HasCopy);
+    questions.extend(premises.map(|question| describe_question(context, question)));
+    questions
 }
 
 fn question_of_step(context: &SummaryContext<'_>, advised: &AdvisedStep) -> Option<OpenQuestion> {

@@ -148,7 +148,7 @@ impl OpenNode {
     pub fn complete(&self, summary: &mut NodeSummary) -> peer::Result<()> {
         let store = self.node.analysis().store();
         summary.origin.clone_from(&self.origin);
-        summary.is_interrupted = !self.is_being_repaired && marks::is_interrupted(store);
+        summary.is_interrupted = !self.is_being_repaired && store.has_repair_mark();
         let is_released = self.is_being_repaired || self.is_marked_equal()?;
         summary.is_held &= !is_released;
         summary.host_went_down = !is_released && self.waits_after_boot()?;
