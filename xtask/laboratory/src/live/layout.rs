@@ -96,6 +96,8 @@ pub enum Past {
     PowerCuts,
     /// Kafka's voters are in its metadata log, which a combined node keeps in its own directory.
     DynamicQuorum,
+    /// Each Kafka broker has two log directories.
+    TwoDisks,
     /// RocketMQ's master has always waited for its slave.
     SyncMaster,
     /// The first node was killed during the traffic, and has returned.
@@ -126,6 +128,7 @@ impl Past {
             Self::Tiered => "tiered",
             Self::PowerCuts => "cuts",
             Self::DynamicQuorum => "dynamic",
+            Self::TwoDisks => "disks",
             Self::SyncMaster => "sync",
             Self::Failover => "failover",
             Self::UnrepairedRestart => "unrepaired",
@@ -319,14 +322,23 @@ impl Setup {
         }
     }
 
-    /// Returns the directories in the folder of a node. The first one holds messages.
+    /// Returns the directories in the folder of a node. Those that hold messages come first.
     pub fn directories(&self, folder: &Path) -> Vec<PathBuf> {
-        let names: &[&str] = match (self.broker, self.topology) {
+        let mut directories = self.data_directories(folder);
+        if self.is_drawn() && self.has_metadata_directory() {
+            directories.push(folder.join("meta"));
+        }
+        directories
+    }
+
+    pub fn data_directories(&self, folder: &Path) -> Vec<PathBuf> {
+        let names: &[&str] = match self.broker {
             _ if !self.is_drawn() => return vec![folder.to_owned()],
-            (Broker::RocketMq, _) => &["store"],
-            (_, Topology::Disks) => &["disk1", "disk2"],
-            _ if self.has_metadata_directory() => &["data", "meta"],
-            (Broker::Kafka, _) => &["data"],
+            Broker::RocketMq => &["store"],
+            _ if self.topology == Topology::Disks || self.has(Past::TwoDisks) => {
+                &["disk1", "disk2"]
+            }
+            Broker::Kafka => &["data"],
         };
         names.iter().map(|name| folder.join(name)).collect()
     }

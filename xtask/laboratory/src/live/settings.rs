@@ -144,7 +144,10 @@ fn of_kafka_node(setup: &Setup, node: usize, directories: &[String]) -> Settings
     if setup.has(Past::Workloads) || setup.has(Past::Tiered) {
         all.extend(for_tiered_storage(nodes));
     }
-    if let (true, [data, metadata]) = (setup.has_metadata_directory(), directories) {
+    if let (true, [data @ .., metadata]) = (setup.has_metadata_directory(), directories)
+        && !data.is_empty()
+    {
+        let data = data.join(",");
         all.extend(parse(&format!(
             "log.dirs={data}\nmetadata.log.dir={metadata}"
         )));

@@ -17,7 +17,7 @@ const UNCOUNTED_LOSSES: [&str; 7] = [
     "loses at least",
     "esend ",
     "earlier startup",
-    "would start empty",
+    "start empty",
     "the absent segment",
     "missing from the end of",
 ];

@@ -17,7 +17,7 @@ pub const METADATA_LOG: &str = "__cluster_metadata-0";
 pub enum Loss {
     /// The directory that has Kafka's metadata is empty. If it has partitions too, they remain.
     Metadata,
-    /// The directory that has the messages is empty.
+    /// One of the directories that have the messages is empty.
     Data,
     /// The node never returns.
     Life,
@@ -59,11 +59,15 @@ impl Loss {
         if node == setup.nodes() {
             return files::recreate(&cluster::coordinator_of(folder));
         }
-        let directories = setup.directories(&cluster::store_of(folder, node));
-        match (self, directories.as_slice()) {
-            (Self::Metadata, [_, own]) => files::recreate(own),
-            (Self::Metadata, _) => files::remove(&directories[0].join(METADATA_LOG)),
-            (Self::Data | Self::Life, _) => files::recreate(&directories[0]),
+        let store = cluster::store_of(folder, node);
+        let data = setup.data_directories(&store);
+        match self {
+            Self::Metadata => match setup.directories(&store).get(data.len()) {
+                Some(own) => files::recreate(own),
+                None => files::remove(&data[0].join(METADATA_LOG)),
+            },
+            Self::Data => files::recreate(&data[node % data.len()]),
+            Self::Life => data.iter().try_for_each(|it| files::recreate(it)),
         }
     }
 }

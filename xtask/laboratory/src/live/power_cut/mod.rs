@@ -11,6 +11,7 @@ mod routine;
 mod scenario;
 mod ssh;
 mod startup;
+mod stuck_slave;
 mod survivors;
 pub mod unattended;
 mod verdict;
@@ -96,7 +97,13 @@ pub fn run(
 
 fn describe(setup: &Setup) -> String {
     use Past::*;
-    let drawn = [DynamicQuorum, SyncMaster, Failover, UnrepairedRestart];
+    let drawn = [
+        DynamicQuorum,
+        TwoDisks,
+        SyncMaster,
+        Failover,
+        UnrepairedRestart,
+    ];
     let mut parts = vec![setup.topology.name()];
     parts.extend(
         drawn
@@ -183,6 +190,7 @@ fn run_trial(
         verdict.uncommitted.to_string(),
     ]);
     startup.failures.extend(verdict.failures);
+    stuck_slave::replace_store(&mut startup, &repair.sentences, &hosts, &mut nodes)?;
     let stores = Vec::from_iter(order.iter().map(|&node| cluster::store_of(folder, node)));
     startup.failures.extend(equality::differences(
         setup.broker,

@@ -80,13 +80,14 @@ pub fn run(
             _ => Err(process.failure(&format!("of `{name}` gave no advice ({status})"))),
         }
     };
+    let call_on_host = |arguments: &str| -> Result<String> {
+        let mut shell = Command::new("sh");
+        shell.args(["-c", &format!("exec {program} {arguments}")]);
+        files::output_with_status(shell.current_dir(&hosts[0].home), &[0, 1, 2])
+    };
     let export = |answer: &ClusterAdvice| -> Result<()> {
-        for arguments in answer.export_commands() {
-            let mut shell = Command::new("sh");
-            shell.args(["-c", &format!("exec {program} {arguments}")]);
-            files::output_with_status(shell.current_dir(&hosts[0].home), &[0, 1])?;
-        }
-        Ok(())
+        let mut commands = answer.export_commands();
+        commands.try_for_each(|arguments| call_on_host(arguments).map(drop))
     };
     let node = |host: &Host| quote(&format!("{}:{}", host.name, host.conf.display()));
     let mut question = format!(
@@ -137,11 +138,9 @@ pub fn run(
         return Err("no step starts the nodes".into());
     }
     let mut tool_commands = Vec::new();
-    for (number, arguments) in answer.commands_for_one_node().enumerate() {
-        let (_, own) = call(
-            &format!("recover{number}"),
-            &format!("{arguments} --backup none"),
-        )?;
+    for arguments in answer.commands_for_one_node() {
+        let own = call_on_host(&format!("{arguments} --backup none --json"))?;
+        let own: ClusterAdvice = serde_json::from_str(&own)?;
         tool_commands.extend(own.tool_commands());
     }
     tool_commands.extend(answer.tool_commands());
@@ -151,7 +150,7 @@ pub fn run(
     let starts_first = |host: &Host| answer.has_step_with(&format!("Start {} first", host.name));
     Ok(Repair {
         status,
-        allows_token: answer.says("accept that as the message of guard describes"),
+        allows_token: answer.says("token that guard prints"),
         first_host: (hosts.iter().position(starts_first))
             .or_else(|| hosts.iter().position(|host| !starts_last(host))),
         sentences: answer.sentences(),

@@ -89,6 +89,7 @@ pub fn setup(releases: &[&str], seed: u32) -> Result<Setup> {
     let is_dynamic = topology == Topology::Dedicated && random.bool();
     history.extend(is_dynamic.then_some(Past::DynamicQuorum));
     history.extend(EARLIER_OUTAGES[random.usize(..EARLIER_OUTAGES.len())]);
+    history.extend((broker == Broker::Kafka && random.bool()).then_some(Past::TwoDisks));
     setup.history = Some(history);
     Ok(setup)
 }
@@ -237,6 +238,7 @@ mod tests {
         let expected = [
             Tiered,
             DynamicQuorum,
+            TwoDisks,
             SyncMaster,
             Failover,
             UnrepairedRestart,

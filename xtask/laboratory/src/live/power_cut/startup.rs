@@ -127,6 +127,10 @@ impl Startup<'_> {
             // No file of an asynchronous master shows that it has a slave.
             words.push("--replicas=2".into());
         }
+        if self.setup.broker == Broker::RocketMq {
+            // The recipes for RocketMQ have this option.
+            words.push(format!("--repair=undo-{}", host.name));
+        }
         words.extend(token.map(|token| format!("--accept={token}")));
         words.extend([GUARD_TIMEOUT.into(), "--".into()]);
         self.startups += 1;
