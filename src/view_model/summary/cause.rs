@@ -112,7 +112,7 @@ pub(super) fn describe_consequences(context: &SummaryContext<'_>, problem: &Prob
     let (caused, of_startup): (Vec<_>, Vec<_>) =
         first_of_kind.partition(|finding| finding.is_after_repair());
     let (prevented, lasting): (Vec<_>, Vec<_>) =
-        (of_startup.into_iter()).partition(|finding| is_prevented(context, finding));
+        (of_startup.into_iter()).partition(|finding| is_prevented(context, problem, finding));
     let groups = [
         (Sentence::default(), lasting),
         (context.text(keys::SUMMARY_WITHOUT_REPAIR), prevented),
@@ -126,7 +126,7 @@ pub(super) fn describe_consequences(context: &SummaryContext<'_>, problem: &Prob
 
 /// Returns true if the steps repair the store, and nothing of the finding's harm remains: the plan
 /// counts none, and no other step deals with it.
-fn is_prevented(context: &SummaryContext<'_>, finding: &Finding) -> bool {
+fn is_prevented(context: &SummaryContext<'_>, problem: &Problem, finding: &Finding) -> bool {
     let problems = context.diagnosis.problems().iter();
     let mut of_steps = problems
         .flat_map(|it| &it.remedies)
@@ -134,13 +134,10 @@ fn is_prevented(context: &SummaryContext<'_>, finding: &Finding) -> bool {
     let (Some(plan), Some(effect)) = (context.applied_plan(), finding.effect()) else {
         return false;
     };
-    // A plan counts the messages that no queue serves among the lost ones.
-    let harm = match effect.harm {
-        Harm::Unserved => Harm::LostMessages,
-        other => other,
-    };
     matches!(effect.cure, Cure::Repair | Cure::AfterStartup)
-        && plan.amount_of(harm) == 0
+        && plan.amount_of(effect.harm) == 0
+        // Unserved messages have no count of their own.
+        && (effect.harm != Harm::Unserved || problem.costs_less_as_advised())
         && of_steps.all(|other| other.id != finding.id)
 }
 
