@@ -177,6 +177,9 @@ fn entries_that_a_light_queue_lacks_are_counted() {
     assert!(reports(&store, "light-queue-gap"));
     assert_says(&store, &["%LMQ%box/0 will not serve at least 8 messages"]);
     assert!(!screen(&store).contains("stuck"));
+    run_printed(&store, "export").unwrap();
+    let exported = fs::read_to_string(store.folder.path().join("light.jsonl")).unwrap();
+    assert_eq!(exported.lines().count(), 8);
     let entries = "consumequeue/%LMQ%box/0/00000000000000000000";
     overwrite(&store.store.join(entries), 0, &7u64.to_be_bytes());
     assert_says(&store, &["can get stuck at 1 entry that points elsewhere"]);

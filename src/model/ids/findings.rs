@@ -221,12 +221,12 @@ findings! {
     [AsMaster, Unserved, Measured, Precaution] {
         pub(crate) DELAY_OFFSET_STUCK = "delay-offset-stuck",
         pub(crate) DELAY_OFFSET_UNSET = "delay-offset-unset" in CommittedOffsets,
+        pub(crate) LIGHT_QUEUE_GAP = "light-queue-gap",
         pub(crate) LIGHT_QUEUES_DISABLED = "light-queues-disabled",
         pub(crate) TIMER_DISABLED = "timer-disabled" in Timer,
         pub(crate) TIMER_AHEAD = "timer-ahead" in Timer,
     }
     [AsMaster, Unserved, Measured, AfterStartup] {
-        pub(crate) LIGHT_QUEUE_GAP = "light-queue-gap",
         pub(crate) POSITIONS_TOPIC_GONE = "positions-topic-gone" in Topics,
         pub(crate) POSITIONS_QUEUES_HIDDEN = "positions-queues-hidden" as WithholdsMessages in Topics,
     }

@@ -16,6 +16,8 @@ use crate::store::ReadError;
 
 /// A light message queue is the only queue of its name.
 const QUEUE_ID: i32 = 0;
+/// The property in which a message lists its light message queues.
+const QUEUE_NAMES: &str = "INNER_MULTI_DISPATCH";
 
 /// The messages that one queue lacks.
 struct Gap {
@@ -23,6 +25,7 @@ struct Gap {
     /// So many of their entries point elsewhere.
     wrong_entries: u64,
     first_offset: i64,
+    last_offset: i64,
     first_topic: String,
 }
 
@@ -57,7 +60,11 @@ impl Rehearsal<'_> {
                 messages = gap.messages,
                 offset = gap.first_offset,
                 topic = Fact::topic(gap.first_topic.as_str()),
+                filter = Fact::text(filter_for(&gaps)),
             };
+            if gaps.len() > 1 {
+                facts.extend(facts! { others = gaps.len().saturating_sub(1) });
+            }
             if gap.wrong_entries > 0 {
                 facts.extend(facts! { wrong = gap.wrong_entries });
             }
@@ -72,7 +79,7 @@ impl Rehearsal<'_> {
         gaps: &mut SortedMap<String, Gap>,
     ) -> Result<(), ReadError> {
         let list = |name| property_value(record.properties, name).map(decode_text);
-        let lists = list("INNER_MULTI_DISPATCH").zip(list("INNER_MULTI_QUEUE_OFFSET"));
+        let lists = list(QUEUE_NAMES).zip(list("INNER_MULTI_QUEUE_OFFSET"));
         let Some((names, numbers)) = lists else {
             return Ok(());
         };
@@ -87,12 +94,22 @@ impl Rehearsal<'_> {
                     messages: 0,
                     wrong_entries: 0,
                     first_offset: record.offset,
+                    last_offset: record.offset,
                     first_topic: decode_text(record.topic.unwrap_or_default()).into_owned(),
                 });
+                gap.last_offset = record.offset;
                 gap.messages = gap.messages.saturating_add(1);
                 gap.wrong_entries = gap.wrong_entries.saturating_add(target.is_some().into());
             }
         }
         Ok(())
     }
+}
+
+/// Returns the filter for the messages of light message queues from the first gap to the last. It
+/// names no queue, because a filter cannot match one item of a list.
+fn filter_for(gaps: &SortedMap<String, Gap>) -> String {
+    let first = gaps.values().map(|gap| gap.first_offset).min().unwrap_or(0);
+    let last = gaps.values().map(|gap| gap.last_offset).max().unwrap_or(0);
+    format!("prop:{QUEUE_NAMES} at:{first}..{last}")
 }
