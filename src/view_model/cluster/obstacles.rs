@@ -189,7 +189,14 @@ impl ClusterWords<'_> {
             {
                 self.sentence(keys::CLUSTER_STEP_GIVE_UP, facts.clone())
             }
-            Refusal::Detached { .. } => self.sentence(keys::CLUSTER_STEP_EMPTY, facts.clone()),
+            Refusal::Detached { other, .. } => {
+                let copies = log.nodes.iter().enumerate();
+                let filled = copies.filter(|(node, _)| has_entries(*node));
+                let longest = filled.max_by_key(|(_, copy)| copy.end);
+                let longest = longest.map_or(refusal.node(), |(node, _)| node);
+                let facts = facts! { other = name(other), longest = name(longest) };
+                self.sentence(keys::CLUSTER_STEP_EMPTY, facts)
+            }
             Refusal::OtherEpochs { .. } if self.has_controller() => {
                 self.sentence(keys::CLUSTER_OTHERWISE_UNCLEAN_MASTER, facts! {})
             }
