@@ -49,8 +49,10 @@ pub(crate) enum ClusterCause<'c> {
     Unformatted,
     /// The configured master has no message, and so has lost its topics and offsets too.
     EmptyMaster,
-    /// A node has no partition, and no metadata says which it should have.
+    /// A node has an empty directory, and no metadata says which partitions it should have.
     EmptyBroker,
+    /// Several nodes are like that, and one may have lost a partition that only another has.
+    EmptyBrokers,
     MetadataFork(i64),
     /// Nothing shows that the nodes are replicas of each other.
     Unconfirmed,
@@ -137,6 +139,7 @@ impl ClusterProblem<'_> {
             | Cause::PartialNode
             | Cause::Unformatted
             | Cause::EmptyMaster
+            | Cause::EmptyBrokers
             | Cause::NoMajority
             | Cause::MetadataFork(_)
             | Cause::LostQuorum(_)
@@ -271,17 +274,31 @@ impl<'c> ClusterDiagnosis<'c> {
         self.add_empty_nodes();
     }
 
-    /// Adds the nodes without any entry that no repair can make ready.
+    /// Adds the nodes with an empty directory that no repair can make ready.
     fn add_empty_nodes(&mut self) {
         let comparison = self.comparison;
         let logs = &comparison.logs;
         let copies_on = |node| logs.iter().filter_map(move |log| log.nodes.get(node));
         let nodes = 0..comparison.nodes.len();
         let (cause, empty): (_, BTreeSet<usize>) = if comparison.has_partitions {
-            let lacks_all = |node: &usize| copies_on(*node).all(|copy| copy.start.is_none());
+            let is_absent = |copy: &ReplicaLogStatus| copy.start.is_none();
+            let may_lack = |node: &usize| match comparison.nodes.get(*node) {
+                Some(known) if known.has_empty_directory => copies_on(*node).any(is_absent),
+                _ => copies_on(*node).all(is_absent),
+            };
             let is_unassigned = !logs.iter().any(|log| log.metadata) && self.problems.is_empty();
-            let empty = nodes.filter(|node| is_unassigned && lacks_all(node));
-            (ClusterCause::EmptyBroker, empty.collect())
+            let empty: BTreeSet<_> = nodes.filter(|it| is_unassigned && may_lack(it)).collect();
+            // No order of the startups protects a log that only some of these nodes have.
+            let is_exposed = |log: &ComparedLog| {
+                let copies = log.nodes.iter().enumerate();
+                let holders = copies.filter(|(_, copy)| !is_absent(copy));
+                let holders: BTreeSet<_> = holders.map(|(node, _)| node).collect();
+                !holders.is_empty() && holders.is_subset(&empty) && holders != empty
+            };
+            match logs.iter().any(is_exposed) {
+                true => (ClusterCause::EmptyBrokers, empty),
+                false => (ClusterCause::EmptyBroker, empty),
+            }
         } else {
             let is_empty_master = |copy: &ReplicaLogStatus| copy.master && copy.start >= copy.end;
             let is_repairable = logs.iter().all(|log| log.repair.refusal.is_none());

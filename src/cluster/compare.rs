@@ -119,6 +119,7 @@ pub(super) fn comparison_of(survey: &Survey) -> Result<ReplicaComparison, Explan
             host_went_down: node.host_went_down,
             lacks_directories: node.lacks_directories,
             unformatted: node.is_unformatted,
+            has_empty_directory: node.has_empty_directory,
             interrupted: node.is_interrupted,
             report: node.report.clone().unwrap_or_default(),
         });

@@ -137,6 +137,7 @@ impl LocalLogs {
         node.lacks_directories = has(FindingRole::OmittedDirectory);
         node.is_unformatted =
             has(FindingRole::Unformatted) || has(FindingRole::UnformattedDirectory);
+        node.has_empty_directory = has(FindingRole::EmptyDirectory);
         if node.is_unformatted && node.id.is_none() {
             node.id.clone_from(&node.membership.quorum.configured_id);
         }

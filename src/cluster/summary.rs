@@ -52,6 +52,9 @@ pub struct NodeSummary {
     pub(crate) lacks_directories: bool,
     #[serde(default)]
     pub(crate) is_unformatted: bool,
+    /// True if a directory is empty, and the broker would take it for a new one.
+    #[serde(default)]
+    pub(crate) has_empty_directory: bool,
     #[serde(default)]
     pub(crate) waits_for_slave: bool,
     pub(crate) membership: Membership,

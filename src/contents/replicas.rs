@@ -156,6 +156,9 @@ pub struct ComparedNode {
     /// True if a directory of the node is empty, and has not been formatted.
     #[serde(default)]
     pub unformatted: bool,
+    /// True if a directory of the node is empty, and the broker would take it for a new one.
+    #[serde(default, rename = "hasEmptyDirectory")]
+    pub has_empty_directory: bool,
     /// The number of user topics in the node's copy of the metadata, if it has one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub topics: Option<usize>,

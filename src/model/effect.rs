@@ -105,6 +105,8 @@ pub enum FindingRole {
     LacksOlderFiles,
     /// One of several directories is empty, and has not been formatted.
     UnformattedDirectory,
+    /// One of the directories is empty, and the broker would take it for a new one.
+    EmptyDirectory,
     /// The broker has a directory that is not in the input.
     OmittedDirectory,
     OutdatedRepair,

@@ -270,6 +270,9 @@ impl Store {
             .collect()
     }
 
+    /// The name of every file that a repair leaves in a store begins with this.
+    pub(crate) const MARK_PREFIX: &str = ".storescope-";
+
     /// A repair keeps this file in each directory from before its first change until the result is
     /// verified or reverted.
     #[doc(hidden)]

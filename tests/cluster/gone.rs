@@ -1,6 +1,8 @@
 //! `--gone` declares that a node will never return with its data.
 
 use crate::support::cluster::{Cluster, REPAIR, problem_ids};
+#[cfg(target_os = "linux")]
+use crate::support::scratch::stdout;
 use crate::support::steps::commands;
 use crate::support::texts::shows;
 use serde_json::{Value, json};
@@ -115,4 +117,14 @@ fn a_synchronous_master_must_stop_waiting_for_a_slave_that_is_gone() {
     assert!(has_problem());
     cluster.shell("sed -i s/=SYNC_MASTER/=ASYNC_MASTER/ m/broker.conf");
     assert!(!has_problem());
+}
+
+/// The steps said to start it, and `guard` then waited for a leader that could never come.
+#[cfg(target_os = "linux")]
+#[test]
+fn the_last_node_is_told_how_to_release_guard_after_a_reboot() {
+    let cluster = Cluster::with_nodes("rocketmq-controller-fork", "b0");
+    cluster.shell("find b0 -exec touch -d 2001-01-01 {} +");
+    let said = stdout(&cluster.run("replicas --gone 1")).to_owned();
+    assert!(shows(&said, "cluster.note.guard"), "{said}");
 }

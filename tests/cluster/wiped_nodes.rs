@@ -136,6 +136,28 @@ fn an_empty_broker_without_metadata_starts_last() {
     }
 }
 
+/// On Kafka 3.9.2, such a node led the partitions of its lost disk, and 2,593 records were lost.
+#[test]
+fn an_empty_directory_beside_a_full_one_counts_too() {
+    let nodes = "k1/server.properties k2/server.properties";
+    let cluster = Cluster::with_nodes("kafka-two-voters-wiped", nodes);
+    cluster.shell("for n in 1 2; do rm -r k$n/meta k$n/d1/meta.properties; printf 'broker.id=%s\\nzookeeper.connect=zk:2181\\nlog.dirs=%s\\n' $n $PWD/k$n/d1 > k$n/server.properties; done");
+    let lose = |node: &str, partition: &str| {
+        cluster.shell(&format!("cd {node} && mkdir second && rm -r d1/{partition} && sed -i \"/^log.dirs/s|$|,$PWD/second|\" server.properties"));
+    };
+    lose("k1", "orders-0");
+    assert!(problem_ids(&cluster.comparison()).contains(&"empty-broker"));
+    let said = cluster.expect(REPAIR, 0);
+    assert!(shows(&said, "cluster.step.start-others"), "{said}");
+    lose("k2", "orders-1");
+    assert_eq!(problem_ids(&cluster.comparison())[0], "empty-brokers");
+    let said = cluster.expect("replicas", 1);
+    assert!(shows(&said, "cluster.step.copy-partitions"), "{said}");
+    assert!(!said.contains("Start "), "{said}");
+    cluster.shell("cp -a k2/d1/orders-0 k1/second/ && cp -a k1/d1/orders-1 k2/second/");
+    assert!(!problem_ids(&cluster.comparison()).contains(&"empty-brokers"));
+}
+
 #[test]
 fn a_wiped_node_in_a_folder_of_nodes_is_compared_too() {
     let cluster = Cluster::with_nodes("kafka-controllers-empty", ".");

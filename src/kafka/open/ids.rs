@@ -208,9 +208,11 @@ fn single_directory_finding(
     Some(startup_refusal_finding(id, path, facts))
 }
 
-/// Returns true if the directory has no file but the lock that a failed startup can leave.
+/// Returns true if the directory has no file but the lock that a failed startup can leave, and the
+/// marks that a repair puts into every directory.
 pub(crate) fn is_empty_directory(store: &Store) -> bool {
-    store.is_listed().is_ok() && store.files().all(|(path, _)| path.name() == layout::LOCK)
+    let is_left_over = |name: &str| name == layout::LOCK || name.starts_with(Store::MARK_PREFIX);
+    store.is_listed().is_ok() && store.files().all(|(path, _)| is_left_over(path.name()))
 }
 
 /// Reports a log directory in the input whose ids conflict with those of `folder`. Such a conflict

@@ -237,7 +237,7 @@ findings! {
         pub(crate) HAZARD_TIMER_PASSED_BY = "hazard-timer-passed-by" as SkipsTimers in Timer,
     }
     [AsMaster, Unserved, Guessed, Nothing] {
-        pub(crate) DIRECTORY_EMPTY = "directory-empty" in LogFiles,
+        pub(crate) DIRECTORY_EMPTY = "directory-empty" as EmptyDirectory in LogFiles,
         pub(crate) CONFIG_ABSENT = "config-absent" in Topics,
         pub(crate) QUEUE_POSSIBLY_DELETED = "queue-possibly-deleted" as HidesHistory,
     }

@@ -39,6 +39,7 @@ impl ClusterWords<'_> {
             problem.cause,
             ClusterCause::Unformatted
                 | ClusterCause::EmptyMaster
+                | ClusterCause::EmptyBrokers
                 | ClusterCause::LostQuorum(QuorumObstacle::Unformatted | QuorumObstacle::NoCopy)
         );
         let own = |key| self.plain_step(key, self.facts_of(problem));

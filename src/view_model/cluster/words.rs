@@ -285,9 +285,10 @@ impl ClusterWords<'_> {
         let logs = |test: fn(&&ComparedLog) -> bool| {
             self.list(comparison.logs.iter().filter(test).map(|log| &*log.name))
         };
-        // If only one host went down, its node soon finds another leader.
+        // If only one of several hosts went down, its node soon finds another leader.
         let rebooted = comparison.nodes.iter().filter(|node| node.host_went_down);
-        let is_stuck = rebooted.count() > 1 && self.diagnosis.action() == AdvisedAction::Start;
+        let finds_leader = rebooted.count() == 1 && comparison.nodes.len() > 1;
+        let is_stuck = !finds_leader && self.diagnosis.action() == AdvisedAction::Start;
         let may_lack_nodes = comparison.is_membership_unknown
             && !self.diagnosis.has(ClusterCause::Absent)
             && !self.diagnosis.needs(Need::Obstacle);
@@ -471,6 +472,11 @@ pub(super) fn texts_of(cause: ClusterCause<'_>) -> (&str, &'static str, Option<&
             Some(keys::CLUSTER_STEP_COPY_STORE),
         ),
         Cause::EmptyBroker => ("empty-broker", keys::CLUSTER_EMPTY_BROKER, None),
+        Cause::EmptyBrokers => (
+            "empty-brokers",
+            keys::CLUSTER_EMPTY_BROKER,
+            Some(keys::CLUSTER_STEP_COPY_PARTITIONS),
+        ),
         Cause::MetadataFork(_) => ("metadata-fork", keys::REPLICAS_FORKED, None),
         Cause::Unconfirmed => (
             "unconfirmed",
