@@ -125,6 +125,22 @@ fn delayed_messages_without_their_copies_are_exported() {
     assert_eq!(exported.lines().count(), 2);
 }
 
+/// The queue has the entries of four copies that are not in the log. RocketMQ 5.3.3 never delivered
+/// those messages again.
+#[test]
+fn delayed_messages_whose_copies_were_in_the_missing_end_are_exported() {
+    let store = only_copy("delayed-copies-past-the-end");
+    run_printed(&store, "export").unwrap();
+    let exported = fs::read_to_string(store.folder.path().join("lost.jsonl")).unwrap();
+    for key in ["delay1227", "delay1282", "delay1996", "delay2003"] {
+        assert_eq!(
+            exported.matches(&format!(r#""keys":"{key}""#)).count(),
+            1,
+            "{key}"
+        );
+    }
+}
+
 /// Consumers that kept running skipped 14 of 28 new messages, and restarted ones skipped none.
 #[test]
 fn consumers_that_outlived_the_host_are_stopped_first() {

@@ -13,7 +13,7 @@ use crate::contents::rows::{Message, MessageRow, RecoveredLogState, RowContent};
 use crate::decode::Cursor;
 use crate::decode::num::u64_of;
 use crate::model::Progress;
-use crate::model::result::losses::Loss;
+use crate::model::result::losses::{Loss, LossFate};
 use crate::rocketmq::advisor::{LowestCommittedOffsets, simulated_release, visit_annotated_losses};
 use crate::rocketmq::analysis::losses::identity::MessageForm;
 use crate::rocketmq::consumer_offsets::tables::ConfigTables;
@@ -88,6 +88,8 @@ struct LostRanges {
     /// The ranges by their start offset.
     ranges: SortedMap<i64, LostRange>,
     destroyed: u64,
+    /// True if queues point to messages past the end of the log.
+    lacks_end: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -108,6 +110,7 @@ impl LostRanges {
             .filter(|_| loss.readable)
         else {
             self.destroyed = self.destroyed.saturating_add(loss.messages());
+            self.lacks_end |= loss.fate == LossFate::Gone && !loss.refetched;
             return;
         };
         let range = LostRange {
@@ -455,9 +458,11 @@ impl Exporter<'_> {
         let was_delivered = was_delivered && !self.was_truncated_earlier(record);
         // Recovery rebuilds the key index. After a restart, only the broker's delivery progress
         // shows that a delivered copy once existed.
-        state.has_destroyed_copy = self.is_before_damage(record)
+        let is_in_damage = self.is_before_damage(record)
             && was_due
             && (was_delivered || self.has_indexed_destroyed_copy(record, &state.real_topic)?);
+        // A copy in the missing end of the log can be due after the last write that survives.
+        state.has_destroyed_copy = is_in_damage || was_delivered && self.lost.lacks_end;
         if !state.has_destroyed_copy {
             state.deliver_at = due_ms;
         }
