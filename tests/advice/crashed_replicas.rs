@@ -41,7 +41,7 @@ fn a_crashed_master_is_compared_first() {
     assert_says(
         &master,
         &[
-            "Note This advice assumes that this host stayed up",
+            "Note This advice assumes that no replica has more",
             "HOST:PATH...",
         ],
     );
