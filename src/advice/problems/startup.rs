@@ -308,9 +308,13 @@ fn failure(outcome: &Outcome) -> Option<Problem> {
     Some(Problem::new(cause, scope, place))
 }
 
-/// Returns the problem that recovery truncates queues.
+/// Returns the problem that recovery truncates queues because they point past the end of the log.
+/// From RocketMQ 5.2, DLedger also truncates entries of messages that the log has.
 fn queues_ahead(outcome: &Outcome) -> Option<Problem> {
     let n = Some(outcome.counts.queue_entries_cut).filter(|n| *n > 0)?;
+    if outcome.has_queues_within_log() {
+        return None;
+    }
     let mut files = outcome.files.iter();
     let file = files.find(|it| it.role == file_roles::CONSUME_QUEUE && it.fate == Fate::Cut);
     let place = file.map(|file| Location::whole(&file.path, 0));

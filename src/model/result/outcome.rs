@@ -190,6 +190,15 @@ impl Outcome {
         }
     }
 
+    /// Returns true if the consume queues are known to end within the recovered commit log.
+    pub(crate) fn has_queues_within_log(&self) -> bool {
+        let queues = self.marks.get(&Mark::new("maxPhyOffsetOfConsumeQueue"));
+        let ends = queues
+            .and_then(|it| it.after)
+            .zip(self.log_end(&StorePath::new("")));
+        ends.is_some_and(|(queues, log)| queues <= log)
+    }
+
     /// Returns true if the startup truncates intact messages, and then fails.
     pub(crate) fn truncates_before_failing(&self) -> bool {
         self.end.kind == EndKind::Refused

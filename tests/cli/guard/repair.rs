@@ -69,6 +69,15 @@ fn a_killed_dledger_node_needs_no_operator() {
     assert!(log.contains("in DLedger's directory"), "{log}");
 }
 
+/// RocketMQ 5.3.3 truncates the queues of a killed node, although its log has every message. All
+/// three nodes of a group waited for each other.
+#[test]
+fn a_killed_dledger_node_waits_for_no_leader() {
+    let store = written_at(operation("rocketmq-dledger-killed", ""), SystemTime::now());
+    let (status, log) = guard(&store, "--check-replicas false --timeout 15 --repair undo");
+    assert!(status == STARTED && log.contains("and verified"), "{log}");
+}
+
 #[test]
 fn a_filler_a_slave_or_an_unusable_folder_leaves_the_store_unchanged_and_held() {
     let damaged_log = operation("rocketmq-page-and-empty-files", "");
