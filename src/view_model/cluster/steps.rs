@@ -5,6 +5,7 @@ use super::words::{ClusterWords, repair_command};
 use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
 use crate::collections::{SortedMap, SortedSet};
 use crate::contents::replicas::IdentityKind;
+use crate::contents::replicas::Refusal;
 use crate::facts;
 use crate::language::{Sentence, keys};
 use crate::model::Fact;
@@ -23,6 +24,9 @@ impl ClusterWords<'_> {
         let mut steps: Vec<_> = by_hand
             .flat_map(|(index, problem)| self.steps_by_hand(index, problem))
             .collect();
+        if let Some(start) = steps.iter().position(|it| it.starts_broker) {
+            steps.splice(start..start, self.repairs_of_next_masters());
+        }
         let is_blocked = self.diagnosis.needs(Need::Obstacle);
         let own = (!is_blocked).then(|| self.steps_on_single_nodes());
         // A repair must not rest on a node that was analysed only in part.
@@ -175,17 +179,38 @@ impl ClusterWords<'_> {
                 }
             }
         }
-        steps.extend(by_node.into_iter().map(|(node, problems)| {
-            let facts = facts! { node = Fact::path(self.name(node)) };
-            let command = self.command_on_node(node, "recover", &[]);
-            step(
-                self.sentence(keys::CLUSTER_STEP_OWN, facts),
-                problems,
-                [command],
-            )
-        }));
+        let own = by_node.into_iter();
+        steps.extend(own.map(|(node, problems)| self.step_on_node(node, problems)));
         steps.extend(self.precautions());
         steps
+    }
+
+    fn step_on_node(&self, node: usize, problems: Vec<usize>) -> DescribedStep {
+        let facts = facts! { node = Fact::path(self.name(node)) };
+        let command = self.command_on_node(node, "recover", &[]);
+        step(
+            self.sentence(keys::CLUSTER_STEP_OWN, facts),
+            problems,
+            [command],
+        )
+    }
+
+    /// A node with the newest epoch starts without a repair of all nodes, so it needs its own.
+    fn repairs_of_next_masters(&self) -> Vec<DescribedStep> {
+        let logs = self.diagnosis.comparison.logs.iter();
+        let masters = logs.filter_map(|log| match log.repair.refusal? {
+            Refusal::OtherEpochs { other, .. } => Some(other),
+            _ => None,
+        });
+        let steps = masters.filter_map(|node| {
+            let problems = self.indexes_where(|problem| {
+                matches!(problem.cause, ClusterCause::Own(_))
+                    && problem.need() != Need::Nothing
+                    && problem.nodes.contains(&node)
+            });
+            (!problems.is_empty()).then(|| self.step_on_node(node, problems))
+        });
+        steps.collect()
     }
 
     /// The copies are equal by now, so one export has the messages of all.
@@ -197,8 +222,10 @@ impl ClusterWords<'_> {
             let facts = facts! { n = count, node = Fact::path(self.name(node)) };
             let arguments = ["--lost", "-o lost.jsonl"].map(str::to_owned);
             let command = self.command_on_node(node, "export", &arguments);
-            let text = self.sentence(keys::CLUSTER_STEP_EXPORT_INTACT, facts);
-            step(text, Vec::new(), [command])
+            DescribedStep {
+                commands: vec![command],
+                ..self.plain_step(keys::CLUSTER_STEP_EXPORT_INTACT, facts)
+            }
         })
     }
 
