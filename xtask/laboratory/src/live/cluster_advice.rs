@@ -30,6 +30,12 @@ impl ClusterAdvice {
         self.own_commands("repair --all-nodes ").next()
     }
 
+    /// Yields the commands that repair one node.
+    pub fn own_repair_commands(&self) -> impl Iterator<Item = &str> {
+        let repairs = self.own_commands("repair ");
+        repairs.filter(|line| !line.contains("--all-nodes"))
+    }
+
     pub fn export_commands(&self) -> impl Iterator<Item = &str> {
         self.own_commands("export ")
     }

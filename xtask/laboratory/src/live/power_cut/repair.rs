@@ -141,6 +141,8 @@ pub fn run(
     for arguments in answer.commands_for_one_node() {
         let own = call_on_host(&format!("{arguments} --backup none --json"))?;
         let own: ClusterAdvice = serde_json::from_str(&own)?;
+        own.own_repair_commands()
+            .try_for_each(|arguments| call_on_host(arguments).map(drop))?;
         tool_commands.extend(own.tool_commands());
     }
     tool_commands.extend(answer.tool_commands());

@@ -123,8 +123,11 @@ impl Startup<'_> {
 
     fn start(&mut self, host: &Host, token: Option<&str>) -> Result<Process> {
         let mut words = guard::words(self.program, self.setup, self.cluster)?;
-        if (self.setup.broker, self.setup.topology) == (Broker::RocketMq, Topology::Replicated) {
-            // No file of an asynchronous master shows that it has a slave.
+        if matches!(
+            (self.setup.broker, self.setup.topology),
+            (Broker::RocketMq, Topology::Replicated) | (_, Topology::ZooKeeper)
+        ) {
+            // No file shows the slave of an asynchronous master, or the replicas under ZooKeeper.
             words.push("--replicas=2".into());
         }
         if self.setup.broker == Broker::RocketMq {
