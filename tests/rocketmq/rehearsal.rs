@@ -293,3 +293,13 @@ fn a_passed_transaction_is_reported_beside_a_destroyed_message() {
     overwrite(&log, 88, &vec![0; end_of_first as usize - 88]);
     assert!(reports(&store, "transactions-skipped"));
 }
+
+/// These are the first files of a slave whose master had restarted with a shorter log. On RocketMQ
+/// 4.9.7, 69 undecided transactions were neither delivered nor exported.
+#[test]
+fn a_rollback_concerns_the_offset_that_a_lost_half_message_has_stored() {
+    let store = only_copy("half-queue-shifted").with("--lost");
+    let exported = String::from_utf8(store.run("export").stdout).unwrap();
+    assert!(exported.contains(r#""keys":"deferred1072""#));
+    assert!(!exported.contains(r#""keys":"aborted1075""#));
+}

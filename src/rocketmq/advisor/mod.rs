@@ -279,6 +279,9 @@ pub(super) fn visit_annotated_losses(
     for (queue, count) in &defects.fillers {
         lost.add_unidentified(&queue.topic, queue.id, *count);
     }
+    if defects.lacks_spent_half {
+        lost.add_spent_half();
+    }
     // A follower may never have had the record that handled a message.
     let skipped = if running_follower.is_some() {
         SkippedMessages::default()

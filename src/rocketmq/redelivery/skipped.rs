@@ -69,6 +69,11 @@ impl LostRecords {
         *total = total.saturating_add(count);
     }
 
+    /// Notes that the queue of half messages lacks a decided one, whose offset another may share.
+    pub fn add_spent_half(&mut self) {
+        self.add_unidentified(topics::HALF, TRANSACTION_QUEUE, 0);
+    }
+
     /// Returns `None` for a queue that loses nothing.
     fn unidentified_in(&self, topic: &str, id: i32) -> Option<usize> {
         self.unidentified.get(topic)?.get(&id).copied()

@@ -109,7 +109,7 @@ impl MessageIds {
 pub(super) struct LossClassifier<'v> {
     /// Lost delayed, timer and half messages that are not classified yet.
     staged: WaitingMessages<UserLoss>,
-    /// The lost half messages, by queue offset.
+    /// The lost half messages, by the queue offset that they have stored.
     half_messages: SortedMap<i64, StagedKey>,
     /// The queue offsets of the half messages that op records mark as committed or rolled back. Op
     /// records before the first damage are not read.
@@ -118,6 +118,8 @@ pub(super) struct LossClassifier<'v> {
     listed: MessageIds,
     /// For each queue of the schedule topic, the offset up to which the broker has delivered it.
     delivered: BTreeMap<i32, i64>,
+    /// True if a half message is lost that nobody needs any more, and so was not reported.
+    pub has_spent_half: bool,
     visit: &'v mut dyn FnMut(Loss),
 }
 
@@ -131,6 +133,7 @@ impl<'v> LossClassifier<'v> {
             decided: BTreeSet::new(),
             listed: MessageIds::default(),
             delivered,
+            has_spent_half: false,
             visit,
         }
     }
@@ -150,7 +153,14 @@ impl<'v> LossClassifier<'v> {
     /// original as internal rather than as a user message. Must be called for every record in log
     /// order, before [`Self::add`] is called for that record.
     pub fn supersede_pending_by_record(&mut self, record: &Record<'_>) {
-        if !self.awaits_later_copies() || !may_follow_staged_message(record) {
+        if !self.awaits_later_copies() {
+            return;
+        }
+        // A restart can use a queue offset again, and later op records then mean this record.
+        if record.topic == Some(topics::HALF.as_bytes()) {
+            self.half_messages.remove(&record.stored.queue_offset);
+        }
+        if !may_follow_staged_message(record) {
             return;
         }
         let superseded = self.staged.take_recalled(record).unwrap_or_else(|| {
@@ -212,12 +222,12 @@ impl<'v> LossClassifier<'v> {
             self.emit(loss, kind);
             return;
         };
-        let queue_offset = loss.slot.offset();
         let is_half = loss.topic == topics::HALF;
         let pending = UserLoss::new(loss, Some(&form), Some(&real_topic), properties);
         let key = self.staged.insert(form, record.offset, pending);
         if is_half {
-            self.half_messages.insert(queue_offset, key);
+            // An op record names the stored offset. In a shifted queue, the entry is at another.
+            self.half_messages.insert(record.stored.queue_offset, key);
         }
     }
 
@@ -262,6 +272,8 @@ impl<'v> LossClassifier<'v> {
         let is_spent = [topics::HALF, topics::OP, topics::SCHEDULE].contains(&loss.topic.as_str());
         if kind == LossKind::User || !is_spent || !loss.readable {
             (self.visit)(loss.with_kind(kind));
+        } else if loss.topic == topics::HALF {
+            self.has_spent_half = true;
         }
     }
 }

@@ -84,6 +84,8 @@ pub(crate) struct QueueDefects {
     /// The number of entries of each queue that point to a filler record, which a repair wrote in
     /// place of a destroyed message.
     pub fillers: SortedMap<QueueKey, usize>,
+    /// True if the queue of half messages lacks one whose loss is not reported.
+    pub lacks_spent_half: bool,
     /// The messages whose queue offset changes during recovery.
     pub shifted: MessageCounts,
     /// The messages that are not at the queue offset in their header, even if they were not before.
@@ -205,6 +207,7 @@ pub(crate) fn scan_losses(
     let data_end = finder.scan_records(&mut queues, on_bytes_read)?;
     finder.scan_queues(&mut queues, data_end, memory)?;
     finder.defects.restarted = finder.former.restarted_queue_finding();
+    finder.defects.lacks_spent_half = finder.classifier.has_spent_half;
     Ok(finder.defects)
 }
 
