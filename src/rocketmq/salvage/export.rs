@@ -88,7 +88,7 @@ struct LostRanges {
     /// The ranges by their start offset.
     ranges: SortedMap<i64, LostRange>,
     destroyed: u64,
-    /// True if queues point to messages past the end of the log.
+    /// True if queues point to messages that are in no file, as after the loss of the log's end.
     lacks_end: bool,
 }
 
