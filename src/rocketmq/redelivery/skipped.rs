@@ -242,7 +242,7 @@ impl QueueReader<'_> {
         let mut decisions = SortedSet::new();
         for offset in recent(topics::OP)? {
             if let Some(record) = self.read(topics::OP, TRANSACTION_QUEUE, offset)? {
-                let named = topics::parse_resolved_half_offsets(record.body()).into_iter();
+                let named = topics::parse_resolved_half_offsets(record.body());
                 decisions.extend(named.map(|half| (half, record.offset)));
             }
         }
