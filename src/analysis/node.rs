@@ -3,7 +3,7 @@
 
 use super::Analysis;
 use crate::broker::RecoveryOptions;
-use crate::broker::salvage::{ExportSelection, ExportSummary};
+use crate::broker::salvage::{ExportSelection};
 use crate::broker::staging::StagedEdits;
 use crate::cluster::local::LocalLogs;
 use crate::cluster::peer::{Detail, Reply, Request, Result};
@@ -202,13 +202,7 @@ impl ClusterNode {
             only_lost: false,
             filter,
         };
-        match self.export(&analysis, &selection, progress)?.undecoded {
-            0 => Ok(()),
-            n => {
-                let facts = facts! { node = Fact::path(&self.name), n = n };
-                Err(Explanation::new("unexported", facts))
-            }
-        }
+        self.export(&analysis, &selection, progress)
     }
 
     /// Exports the delayed, timed and transactional messages whose delivered copy no node has, from
@@ -227,15 +221,16 @@ impl ClusterNode {
             only_lost: true,
             filter: Filter::default(),
         };
-        self.export(&repaired, &selection, progress).map(drop)
+        self.export(&repaired, &selection, progress)
     }
 
+    /// Fails if a selected message cannot be decoded.
     fn export(
         &mut self,
         analysis: &Analysis,
         selection: &ExportSelection,
         progress: OnProgress<'_>,
-    ) -> Result<ExportSummary> {
+    ) -> Result<()> {
         let mut written = Ok(());
         let mut write = |line: &str| {
             if written.is_ok() {
@@ -249,7 +244,13 @@ impl ClusterNode {
         let summary = summary.map_err(|why| failed(&self.name, why))?;
         self.exported = self.exported.saturating_add(summary.exported);
         written.map_err(unread)?;
-        Ok(summary)
+        match summary.undecoded {
+            0 => Ok(()),
+            n => {
+                let facts = facts! { node = Fact::path(&self.name), n = n };
+                Err(Explanation::new("unexported", facts))
+            }
+        }
     }
 
     /// Returns the edits of the best repair for a node that has the only copy.
