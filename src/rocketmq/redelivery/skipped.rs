@@ -134,9 +134,9 @@ impl SkippedMessages {
             let last_write = last_store_time(&recovery.outcome).unwrap_or(0);
             let since = last_write.saturating_sub(MAX_HALF_AGE_MS);
             // A queue that loses a half message may not show every use of an offset.
-            let places = match lost.unidentified_in(topics::HALF, TRANSACTION_QUEUE) {
-                Some(_) => places_of_halves(&started_on)?,
-                None => SortedSet::new(),
+            let places = || match lost.unidentified_in(topics::HALF, TRANSACTION_QUEUE) {
+                Some(_) => places_of_halves(&started_on),
+                None => Ok(SortedSet::new()),
             };
             let halves = reader.passed_halves(next, since, places)?;
             let halves = reader.without_copies(halves, lost)?;
@@ -226,12 +226,12 @@ impl QueueReader<'_> {
 
     /// Returns the recent half messages before the offset `next` of the transaction check that have
     /// neither a decision nor a later copy, and were last stored at the time `since` or later.
-    /// `places` has the half messages that the queue may lack.
+    /// `unqueued` returns the half messages that the queue may lack.
     fn passed_halves(
         &mut self,
         next: i64,
         since: i64,
-        mut places: SortedSet<HalfPlace>,
+        unqueued: impl FnOnce() -> Result<SortedSet<HalfPlace>, ReadError>,
     ) -> Result<Vec<DelayedOrHalfMessage>, ReadError> {
         let running = self.running;
         let recent = |topic| -> Result<_, ReadError> {
@@ -250,7 +250,7 @@ impl QueueReader<'_> {
         if !recent(topics::HALF)?.any(|offset| offset < next && !is_named(offset)) {
             return Ok(Vec::new());
         }
-        let mut halves = Vec::new();
+        let (mut halves, mut places) = (Vec::new(), unqueued()?);
         for offset in recent(topics::HALF)? {
             if let Some(record) = self.read(topics::HALF, TRANSACTION_QUEUE, offset)?
                 && let Some(half) = DelayedOrHalfMessage::from_record(&record, NO_DUE_TIME)
