@@ -169,6 +169,7 @@ impl Analysis {
     /// Makes an unfinished repair a problem of the store. Call it before any question.
     #[doc(hidden)]
     pub fn reporting_unfinished_repair(mut self) -> Self {
+        // Only then is a shared store copied.
         if self.store().has_repair_mark() {
             Rc::make_mut(&mut self.opened).report_unfinished_repair();
         }

@@ -87,6 +87,11 @@ impl Location {
 pub struct Mark(pub Cow<'static, str>);
 
 impl Mark {
+    /// Where RocketMQ's commit log ends after recovery.
+    pub(crate) const PROCESS_OFFSET: Self = Self::new("processOffset");
+    /// The highest log offset that RocketMQ's consume queues reach.
+    pub(crate) const END_OF_QUEUES: Self = Self::new("maxPhyOffsetOfConsumeQueue");
+
     /// Wraps the broker's name for an offset or a timestamp, such as `processOffset`.
     pub const fn new(name: &'static str) -> Self {
         Self(Cow::Borrowed(name))

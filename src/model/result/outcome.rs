@@ -186,13 +186,13 @@ impl Outcome {
     pub(crate) fn log_end(&self, log: &StorePath) -> Option<i64> {
         match self.partitions.iter().find(|it| it.name == log.as_str()) {
             Some(partition) => partition.log_end.after,
-            None => self.marks.get(&Mark::new("processOffset"))?.after,
+            None => self.marks.get(&Mark::PROCESS_OFFSET)?.after,
         }
     }
 
     /// Returns true if the consume queues are known to end within the recovered commit log.
     pub(crate) fn has_queues_within_log(&self) -> bool {
-        let queues = self.marks.get(&Mark::new("maxPhyOffsetOfConsumeQueue"));
+        let queues = self.marks.get(&Mark::END_OF_QUEUES);
         let ends = queues
             .and_then(|it| it.after)
             .zip(self.log_end(&StorePath::new("")));

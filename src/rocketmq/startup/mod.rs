@@ -82,10 +82,10 @@ use rocksdb_store::rocksdb_queues::RocksDbQueues;
 /// The id of the finding that the broker ignores a file of the wrong size and all later ones.
 pub(crate) const FILES_IGNORED: &str = ids::FILES_IGNORED;
 
-pub const PROCESS_OFFSET: Mark = Mark::new("processOffset");
+pub const PROCESS_OFFSET: Mark = Mark::PROCESS_OFFSET;
 pub const MIN_OFFSET: Mark = Mark::new("minOffset");
 pub const MAX_OFFSET: Mark = Mark::new("maxOffset");
-pub const MAX_PHY_OFFSET_OF_CONSUME_QUEUE: Mark = Mark::new("maxPhyOffsetOfConsumeQueue");
+pub const MAX_PHY_OFFSET_OF_CONSUME_QUEUE: Mark = Mark::END_OF_QUEUES;
 pub const REPUT_FROM_OFFSET: Mark = Mark::new("reputFromOffset");
 pub const CONFIRM_OFFSET: Mark = Mark::new("confirmOffset");
 pub const PHYSIC_MSG_TIMESTAMP: Mark = Mark::new("physicMsgTimestamp");

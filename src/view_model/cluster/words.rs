@@ -293,7 +293,7 @@ impl ClusterWords<'_> {
             && !self.diagnosis.has(ClusterCause::Absent)
             && !self.diagnosis.needs(Need::Obstacle);
         // A controller that has restarted too can give the master its old epoch again.
-        let may_repeat_epoch = comparison.identity == Some(IdentityKind::BrokerIdentity)
+        let may_repeat_epoch = self.has_controller()
             && comparison.resend_from_ms.is_some()
             && comparison.nodes.len() > 1
             && self.diagnosis.action() == AdvisedAction::Start;

@@ -23,28 +23,29 @@ pub fn instructions(plan: &Plan, language: Language) -> Vec<Sentence> {
 
 /// Returns the instruction for one repair.
 pub fn repair_instruction(remedy: &Repair, language: Language) -> Sentence {
-    repair_text(&format!("remedy.{}", remedy.id), &remedy.edits, language)
+    let edits = Vec::from_iter(&remedy.edits);
+    repair_text(&format!("remedy.{}", remedy.id), &edits, language)
 }
 
 /// Returns a clause for each different change that `plan` makes to the files.
 pub(crate) fn changes_to_files(plan: &Plan, language: Language) -> Vec<String> {
-    let mut changes: Vec<(String, Vec<Edit>)> = Vec::new();
+    let mut changes: Vec<(String, Vec<&Edit>)> = Vec::new();
     for repair in &plan.remedies {
         let key = format!("change.{}", repair.id);
         let template = language.find(&key);
         match (changes.iter_mut()).find(|(other, _)| language.find(other) == template) {
-            Some((_, edits)) => edits.extend_from_slice(&repair.edits),
-            None => changes.extend(template.map(|_| (key, repair.edits.clone()))),
+            Some((_, edits)) => edits.extend(&repair.edits),
+            None => changes.extend(template.map(|_| (key, Vec::from_iter(&repair.edits)))),
         }
     }
-    let clause = |(key, edits): (String, Vec<Edit>)| repair_text(&key, &edits, language);
+    let clause = |(key, edits): (String, Vec<&Edit>)| repair_text(&key, &edits, language);
     changes
         .into_iter()
         .map(|it| clause(it).to_string())
         .collect()
 }
 
-fn repair_text(key: &str, edits: &[Edit], language: Language) -> Sentence {
+fn repair_text(key: &str, edits: &[&Edit], language: Language) -> Sentence {
     let written = edits.iter().map(|edit| match edit {
         Edit::Write { bytes, .. } => bytes.0.len(),
         _ => 0,
@@ -57,12 +58,12 @@ fn repair_text(key: &str, edits: &[Edit], language: Language) -> Sentence {
 
 /// Lists the first files that `edits` change, and says how many more there are. A renamed file is
 /// shown with both names, and a moved one by both folders.
-fn list_changed_files(edits: &[Edit], language: Language) -> String {
+fn list_changed_files(edits: &[&Edit], language: Language) -> String {
     const MAX_NAMED_FILES: usize = 3;
     let is_emptied = |folder: &StorePath| {
         let moves_out =
             |edit: &Edit| matches!(edit, Edit::Rename { path, .. } if path.below(folder).is_some());
-        edits.iter().any(moves_out)
+        edits.iter().copied().any(moves_out)
     };
     let name = |edit: &Edit| match edit {
         Edit::Rename { path, to } if path.parent() != to.parent() => {
@@ -72,7 +73,7 @@ fn list_changed_files(edits: &[Edit], language: Language) -> String {
         Edit::Rename { path, to } => Some(format!("{} → {}", path.as_str(), to.name())),
         other => Some(other.path()?.as_str().to_owned()),
     };
-    let mut files: Vec<String> = edits.iter().filter_map(name).collect();
+    let mut files: Vec<String> = edits.iter().copied().filter_map(name).collect();
     files.dedup();
     let named = files.get(..MAX_NAMED_FILES).unwrap_or(&files).join(", ");
     match files.len().saturating_sub(MAX_NAMED_FILES) {

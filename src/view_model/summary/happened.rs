@@ -84,7 +84,7 @@ pub fn recovery_work(outcome: &Outcome, language: Language) -> Sentence {
 /// Returns the phrases that say how much recovery reads, and where the log then ends.
 fn scan_and_log_end(outcome: &Outcome, language: Language) -> Vec<String> {
     let bytes = outcome.ledger.read_bytes();
-    let process_offset = outcome.marks.get(&Mark::new("processOffset"));
+    let process_offset = outcome.marks.get(&Mark::PROCESS_OFFSET);
     if let Some(offset) = process_offset.and_then(|mark| mark.after) {
         let facts = facts! { bytes = bytes, offset = offset };
         return vec![language.plain(keys::HAPPENED_SCAN_TO, &facts)];

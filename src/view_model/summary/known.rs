@@ -57,7 +57,7 @@ fn describe_truncation(context: &SummaryContext<'_>) -> Sentence {
     let outcome = context.outcome;
     let ledger = &outcome.ledger;
     let truncates = ledger.cut_readable.bytes > 0 || ledger.cut_unreadable.bytes > 0;
-    let end = outcome.marks.get(&Mark::new("processOffset"));
+    let end = outcome.marks.get(&Mark::PROCESS_OFFSET);
     match end.and_then(|mark| mark.after).filter(|_| truncates) {
         Some(offset) => {
             let facts = facts! { offset = offset, n = context.losses.cut };
