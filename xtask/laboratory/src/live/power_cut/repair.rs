@@ -80,15 +80,13 @@ pub fn run(
             _ => Err(process.failure(&format!("of `{name}` gave no advice ({status})"))),
         }
     };
-    let call_on_host = |arguments: &str| -> Result<String> {
+    let call_on_host = |arguments: &str, statuses: &[i32]| -> Result<String> {
         let mut shell = Command::new("sh");
         shell.args(["-c", &format!("exec {program} {arguments}")]);
-        files::output_with_status(shell.current_dir(&hosts[0].home), &[0, 1, 2])
+        files::output_with_status(shell.current_dir(&hosts[0].home), statuses)
     };
-    let export = |answer: &ClusterAdvice| -> Result<()> {
-        let mut commands = answer.export_commands();
-        commands.try_for_each(|arguments| call_on_host(arguments).map(drop))
-    };
+    let carry_out = |arguments: &str| call_on_host(arguments, &[0, 1]).map(drop);
+    let export = |answer: &ClusterAdvice| answer.export_commands().try_for_each(carry_out);
     let node = |host: &Host| quote(&format!("{}:{}", host.name, host.conf.display()));
     let mut question = format!(
         "replicas {} --rsh {} --remote-program {program} --broker {}",
@@ -139,10 +137,9 @@ pub fn run(
     }
     let mut tool_commands = Vec::new();
     for arguments in answer.commands_for_one_node() {
-        let own = call_on_host(&format!("{arguments} --backup none --json"))?;
+        let own = call_on_host(&format!("{arguments} --backup none --json"), &[0, 1, 2])?;
         let own: ClusterAdvice = serde_json::from_str(&own)?;
-        own.own_repair_commands()
-            .try_for_each(|arguments| call_on_host(arguments).map(drop))?;
+        own.own_repair_commands().try_for_each(carry_out)?;
         tool_commands.extend(own.tool_commands());
     }
     tool_commands.extend(answer.tool_commands());
