@@ -83,7 +83,7 @@ pub(super) struct LossRunCollector {
     /// losses end.
     last: Option<Loss>,
     /// The losses that were merged into ranges of consecutive offsets, by topic and queue.
-    others: SortedMap<(String, i32), Vec<Loss>>,
+    others: SortedMap<String, SortedMap<i32, Vec<Loss>>>,
 }
 
 impl LossRunCollector {
@@ -111,10 +111,11 @@ impl LossRunCollector {
     }
 
     fn add_to_run(&mut self, loss: Loss) {
-        let runs = self
-            .others
-            .entry((loss.topic.clone(), loss.slot.queue_number()));
-        let runs = runs.or_default();
+        let queues = match self.others.get_mut(&loss.topic) {
+            Some(queues) => queues,
+            None => self.others.entry(loss.topic.clone()).or_default(),
+        };
+        let runs = queues.entry(loss.slot.queue_number()).or_default();
         match runs.last_mut() {
             Some(run) if extends_loss_range(run, &loss) => {
                 run.more = run.more.saturating_add(loss.more).saturating_add(1);
@@ -140,10 +141,10 @@ impl LossRunCollector {
     }
 
     pub fn into_rows(self) -> Vec<Loss> {
-        let others = self.others.into_values().flatten();
+        let queues = self.others.into_values().flat_map(SortedMap::into_values);
         self.first
             .into_iter()
-            .chain(others)
+            .chain(queues.flatten())
             .chain(self.last)
             .collect()
     }

@@ -23,7 +23,8 @@ use crate::rocketmq::release::Release;
 use crate::rocketmq::startup::last_store_time;
 use crate::rocketmq::startup::metadata::{config, config_in_rocksdb};
 use crate::store::{ReadError, Store};
-use std::collections::BTreeMap;
+use foldhash::fast::FixedState;
+use std::collections::{BTreeMap, HashMap, HashSet};
 
 /// The check gives up a half message after `fileReservedTime`, which is at least an hour. It stores
 /// a younger one again in each round.
@@ -38,8 +39,8 @@ const MAX_LOST_KEYS: usize = 100_000;
 #[derive(Default)]
 pub(crate) struct LostRecords {
     /// Each queue that loses messages, and the number of its recent ones without a known key.
-    unidentified: SortedMap<String, SortedMap<i32, usize>>,
-    recent_keys: SortedSet<Vec<u8>>,
+    unidentified: HashMap<String, HashMap<i32, usize, FixedState>, FixedState>,
+    recent_keys: HashSet<Vec<u8>, FixedState>,
     /// True if the log itself loses a half message, and so perhaps the decision on another.
     lacks_half_records: bool,
 }
