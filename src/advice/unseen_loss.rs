@@ -39,6 +39,8 @@ pub enum UnseenCause {
     HostWentDown,
     /// The node has partitions and no metadata. If no other node has any, they are deleted.
     MetadataGone,
+    /// This host has stayed up since the last write, but the volume may come from one that has not.
+    VolumeMayHaveMoved,
 }
 
 /// A loss that only another node can rule out, by leading the logs.
@@ -46,7 +48,7 @@ pub enum UnseenCause {
 #[non_exhaustive]
 pub struct UnseenLoss {
     pub cause: UnseenCause,
-    /// The commit log has an empty name. There is none if no other node can lead.
+    /// The commit log has an empty name. There is none if the node need not wait.
     pub logs: BTreeSet<String>,
     /// It accepts this risk, and no later one.
     pub token: String,
@@ -61,10 +63,12 @@ impl UnseenLoss {
     ) -> Option<Self> {
         let mut fingerprint = Fingerprint::default();
         let (cause, logs) = if state.without_metadata.is_empty() {
-            let boot = boot.filter(|_| state.has_replicas && outcome.shows_crash());
-            let boot = boot.filter(|boot| boot.follows_last_write(store, outcome))?;
+            let boot = boot.filter(|_| state.has_replicas && outcome.shows_crash())?;
             fingerprint.add(&boot.id, &[]);
-            (UnseenCause::HostWentDown, state.led_elsewhere)
+            match boot.follows_last_write(store, outcome) {
+                true => (UnseenCause::HostWentDown, state.led_elsewhere),
+                false => (UnseenCause::VolumeMayHaveMoved, BTreeSet::new()),
+            }
         } else {
             fingerprint.add("without metadata", &[]);
             for (log, end) in &state.without_metadata {

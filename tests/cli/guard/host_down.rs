@@ -36,9 +36,11 @@ fn a_damaged_replica_is_warned_that_its_leader_can_lack_messages_too() {
     }
 }
 
+/// A volume that has moved to a host with an earlier boot looks the same.
 #[test]
-fn a_killed_process_has_lost_nothing() {
+fn a_killed_process_is_assumed_to_have_lost_nothing() {
     let line = assert_starts(&replica(SystemTime::now()), NO_LEADER);
+    assert!(shows(&line, "guard.host-up"), "{line}");
     assert!(!line.contains("storescope replicas"), "{line}");
 }
 

@@ -138,6 +138,10 @@ impl Wording<'_> {
                 keys::GUARD_HOST_DOWN,
                 self.has_unseen(UnseenCause::HostWentDown),
             ),
+            (
+                keys::GUARD_HOST_UP,
+                self.has_unseen(UnseenCause::VolumeMayHaveMoved) && self.awaited_logs.is_empty(),
+            ),
         ];
         let applicable = keys.into_iter().filter(|(_, applies)| *applies);
         let sentences = applicable.map(|(key, _)| self.plain(key, &facts));
