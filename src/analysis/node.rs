@@ -3,7 +3,7 @@
 
 use super::Analysis;
 use crate::broker::RecoveryOptions;
-use crate::broker::salvage::{ExportSelection};
+use crate::broker::salvage::ExportSelection;
 use crate::broker::staging::StagedEdits;
 use crate::cluster::local::LocalLogs;
 use crate::cluster::peer::{Detail, Reply, Request, Result};

@@ -21,6 +21,7 @@ pub(crate) const REPAIR_REBUILD_EXTENSION: &str = "extension-anew";
 pub(crate) const REPAIR_FILE_LENGTH: &str = "file-length";
 pub(crate) const REPAIR_IDLE_QUEUES_RECREATED: &str = "idle-queues-recreated";
 pub(crate) const REPAIR_INDEX_TIME_OUT: &str = "index-time-out";
+pub(crate) const REPAIR_LIGHT_ENTRIES_CORRECTED: &str = "light-entries-corrected";
 pub(crate) const REPAIR_LOG_NAME_RIGHT: &str = "log-name-right";
 pub(crate) const REPAIR_QUEUE_OFFSET_RIGHT: &str = "queue-offset-right";
 pub(crate) const REPAIR_QUEUE_SIZE: &str = "queue-size";

@@ -192,13 +192,47 @@ fn entries_that_a_light_queue_lacks_are_counted() {
     let store = only_copy("light-queue-older");
     assert!(reports(&store, "light-queue-gap"));
     assert_says(&store, &["%LMQ%box/0 will not serve at least 8 messages"]);
-    assert!(!screen(&store).contains("stuck"));
+    assert!(!reports(&store, "consumers-stop"));
     run_printed(&store, "export").unwrap();
     let exported = fs::read_to_string(store.folder.path().join("light.jsonl")).unwrap();
     assert_eq!(exported.lines().count(), 8);
-    let entries = "consumequeue/%LMQ%box/0/00000000000000000000";
-    overwrite(&store.store.join(entries), 0, &7u64.to_be_bytes());
-    assert_says(&store, &["can get stuck at 1 entry that points elsewhere"]);
+}
+
+const LIGHT_ENTRIES: &str = "consumequeue/%LMQ%box/0/00000000000000000000";
+
+fn apply_first_plan(store: &Scratch) {
+    let undo = store.folder.path().join("undo.zip");
+    let call = format!("repair --plan 1 --in-place --undo {}", undo.display());
+    let output = store.run(&call);
+    assert!(undo.exists(), "{output:?}");
+}
+
+/// A pull at such entries exhausted the heap of RocketMQ 4.9.7.
+#[test]
+fn entries_of_a_light_queue_that_lead_to_no_message_are_corrected() {
+    let store = only_copy("light-queue-older");
+    let file = store.store.join(LIGHT_ENTRIES);
+    let entries = fs::read(&file).unwrap();
+    overwrite(&file, 0, &7u64.to_be_bytes());
+    overwrite(&file, 48, &5i32.to_be_bytes());
+    assert!(reports(&store, "consumers-stop"));
+    assert_says(&store, &["No advice", "storescope plan lists repairs"]);
+    apply_first_plan(&store);
+    assert!(fs::read(&file).unwrap() == entries);
+}
+
+#[test]
+fn an_entry_of_a_light_queue_that_no_message_names_repeats_the_one_before() {
+    let store = only_copy("light-queue-older");
+    let folder = store.store.join("consumequeue/%LMQ%other/0");
+    fs::create_dir_all(&folder).unwrap();
+    let file = folder.join("00000000000000000000");
+    fs::copy(store.store.join(LIGHT_ENTRIES), &file).unwrap();
+    overwrite(&file, 20, &7u64.to_be_bytes());
+    apply_first_plan(&store);
+    let entries = fs::read(&file).unwrap();
+    assert_eq!(entries[20..40], entries[..20]);
+    assert!(!reports(&store, "consumers-stop"));
 }
 
 /// RocketMQ 5.3.3 served none of that queue's 40 messages.

@@ -161,7 +161,7 @@ impl<'s> ImpactAnalysis<'s> {
         let (losses, scan) = total_losses(startup, options, visit, progress)?;
         let stops = rehearse(store, recovery, options, |rehearsal| {
             let mut stops = rehearsal.run(&scan.defects.unverified)?;
-            stops.findings.extend(rehearsal.light_queue_gap()?);
+            rehearsal.walk_light_queues(&mut stops)?;
             Ok(stops)
         })?;
         let is_config_lost = parts::is_config_lost(store, options);

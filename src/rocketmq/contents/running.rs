@@ -421,6 +421,16 @@ impl<'r> RunningBroker<'r> {
         self.read_queue_entry(queue.and_then(|queue| queue.locate_entry(queue_offset)))
     }
 
+    /// Returns the file and the position of the entry at a queue offset.
+    pub fn place_of_entry(
+        &self,
+        queue: &QueueKey,
+        queue_offset: i64,
+    ) -> Option<(&MappedFile, i32)> {
+        self.queue(&queue.topic, queue.id)?
+            .locate_entry(queue_offset)
+    }
+
     fn read_queue_entry(
         &self,
         place: Option<(&MappedFile, i32)>,

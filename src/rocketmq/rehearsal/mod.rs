@@ -11,7 +11,7 @@
 //! | `target` | what a pointer into the commit log leads to |
 //! | `delay_levels` | the readers of delayed messages |
 //! | `timer` | the reader of timed messages |
-//! | `light_queues` | the entries that light message queues lack |
+//! | `light_queues` | the readers of light message queues |
 //!
 //! Routes and committed offsets are rehearsed in [`super::consumer_offsets`].
 
@@ -62,7 +62,7 @@ pub(crate) struct Stops {
     pub transaction_entries: u64,
     /// The reasons why the timer or a delay level stops, or why a reader misses messages.
     pub findings: Vec<Finding>,
-    /// The repair that lets the timer continue.
+    /// The repair that lets the timer, or the consumers of a light message queue, continue.
     pub repair: Option<Repair>,
 }
 

@@ -251,7 +251,14 @@ impl StepWords<'_> {
         let steps: Vec<_> = steps.collect();
         match steps.is_empty() {
             true if context.lacks_files() => vec![self.text(keys::FIX_ADD_FILES)],
-            true => vec![self.text(keys::FIX_LIMITED)],
+            true => {
+                let can_repair = context.plans.first().is_some_and(|it| !it.is_unrepaired());
+                let plans = can_repair.then(|| context.text(keys::FIX_LIMITED_PLANS));
+                vec![DescribedStep {
+                    otherwise: plans.unwrap_or_default(),
+                    ..self.text(keys::FIX_LIMITED)
+                }]
+            }
             false => steps,
         }
     }
