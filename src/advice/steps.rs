@@ -308,6 +308,9 @@ impl Grounds<'_> {
         steps.extend((!expiring.is_empty()).then(|| self.step(expiring, StepKind::KeepExpired)));
         steps.push(follow_up(&[], StepKind::Start));
         let mut later = self.remedies_by_kind(Phase::AfterStartup);
+        // Such a step concerns exported messages, and a repair can leave none to export.
+        let is_passed = |it: &Finding| intact == 0 && it.is(FindingRole::PassedMessages);
+        later.retain(|kind| !kind.iter().filter_map(Remedy::finding).any(is_passed));
         later.extend(self.remedy_after_rebuild().map(|remedy| vec![remedy]));
         steps.extend((later.into_iter()).map(|kind| self.step(kind, StepKind::AfterStartup)));
         steps.extend(resend);

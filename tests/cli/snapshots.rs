@@ -51,11 +51,10 @@ fn mask_owner(text: &str) -> String {
     let end = first_after(basis, &["\n\n", "\n---"]);
     let words = Vec::from_iter(text[basis..end].split_whitespace()).join(" ");
     let owners = [
-        "Give --user",
-        "Give `--user",
+        "Permissions were",
         "Root owns",
         "The broker must run",
-        "broker 不以",
+        "文件权限按",
         "文件属",
         "broker 须",
     ]

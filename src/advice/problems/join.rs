@@ -67,6 +67,7 @@ fn find_cause(
     let is_tail = |it: &Problem| it.as_it_is.as_ref().is_some_and(|cost| cost.is_lower_bound);
     let is_about_absent_partitions =
         |other: &Finding| ids::subject(&other.id) == Some(ClaimSubject::Partitions);
+    let is_absent = (outcome.partitions.iter()).all(|it| it.name != log.as_str());
     let by_role = match ids::role(&finding.id) {
         Some(FindingRole::MissingLogFile) => {
             let previous = finding
@@ -92,7 +93,7 @@ fn find_cause(
                 find(&|it| is_of_queues && it.findings.iter().any(leaves_messages_unserved))
             })
             .or_else(|| find(&|it| it.origin == Origin::Fault && shares_queue(it)))
-            .or_else(|| find(&|it| it.findings.iter().any(is_about_absent_partitions)))
+            .or_else(|| find(&|it| is_absent && it.findings.iter().any(is_about_absent_partitions)))
             .or_else(|| find(&|it| scopes.iter().any(|scope| hides_history_of(it, scope)))),
         // The timer loses the messages that a truncation removes from the commit log.
         Some(FindingRole::SkipsTimers) if ids::subject(&finding.id).is_none() => {

@@ -76,7 +76,7 @@ impl ClusterWords<'_> {
     fn completes_input(&self, step: &DescribedStep) -> bool {
         let indexes = step.problems.iter();
         let mut problems = indexes.filter_map(|index| self.diagnosis.problems.get(*index));
-        problems.any(|it| matches!(it.cause, ClusterCause::Own(own) if own.limits_result))
+        problems.any(limits_result)
     }
 
     fn indexes_where(&self, test: impl Fn(&ClusterProblem<'_>) -> bool) -> Vec<usize> {
@@ -136,7 +136,10 @@ impl ClusterWords<'_> {
             .with_need(Need::Repair)
             .map(|(index, _)| index)
             .collect();
-        let title = self.sentence(keys::CLUSTER_STEP_REPAIR, facts! {});
+        let title = match self.diagnosis.needs(Need::Obstacle) {
+            true => self.sentence(keys::CLUSTER_STEP_REPAIR_OTHERS, facts! {}),
+            false => self.sentence(keys::CLUSTER_STEP_REPAIR, facts! {}),
+        };
         let command = repair_command(self.invocation, "--in-place --undo");
         step(title.then(detail), problems, [command])
     }
@@ -148,8 +151,14 @@ impl ClusterWords<'_> {
     /// Returns one step for each precaution, with all nodes that need it.
     fn precautions(&self) -> Vec<DescribedStep> {
         let mut by_text: SortedMap<&str, (Vec<usize>, SortedSet<usize>)> = SortedMap::new();
-        for (index, problem) in self.diagnosis.problems.iter().enumerate() {
-            if let Some(text) = self.precaution_for(problem) {
+        let all = &self.diagnosis.problems;
+        // The steps for a node that was analysed only in part include its precautions.
+        let is_partial = |node: &usize| {
+            (all.iter()).any(|problem| limits_result(problem) && problem.nodes.contains(node))
+        };
+        for (index, problem) in all.iter().enumerate() {
+            let is_needed = limits_result(problem) || !problem.nodes.iter().all(is_partial);
+            if let Some(text) = self.precaution_for(problem).filter(|_| is_needed) {
                 let (problems, nodes) = by_text.entry(text).or_default();
                 problems.push(index);
                 nodes.extend(&problem.nodes);
@@ -350,4 +359,8 @@ impl ClusterWords<'_> {
             .chain(of_tails)
             .collect()
     }
+}
+
+fn limits_result(problem: &ClusterProblem<'_>) -> bool {
+    matches!(problem.cause, ClusterCause::Own(own) if own.limits_result)
 }

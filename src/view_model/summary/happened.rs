@@ -12,11 +12,22 @@ use crate::model::{Fact, Facts, Outcome};
 /// Returns how the broker stopped and what its recovery will do, or `None` if recovery could not be
 /// simulated.
 pub fn what_happened(outcome: &Outcome, language: Language) -> Option<Sentence> {
+    shutdown_and_recovery(outcome, false, language)
+}
+
+/// Like [`what_happened`]. If it `follows_repair` in the steps, it says that it describes the store
+/// without that repair.
+#[doc(hidden)]
+pub fn shutdown_and_recovery(
+    outcome: &Outcome,
+    follows_repair: bool,
+    language: Language,
+) -> Option<Sentence> {
     if outcome.end.kind == EndKind::Unreadable {
         return None;
     }
     let shutdown = shutdown(outcome, language).unwrap_or_default();
-    Some(shutdown.then(recovery_work(outcome, language)))
+    Some(shutdown.then(describe_work(outcome, follows_repair, language)))
 }
 
 fn shutdown_key(outcome: &Outcome) -> Option<&'static str> {
@@ -43,8 +54,16 @@ fn shutdown(outcome: &Outcome, language: Language) -> Option<Sentence> {
 
 /// Returns what recovery will scan, truncate and rebuild.
 pub fn recovery_work(outcome: &Outcome, language: Language) -> Sentence {
+    describe_work(outcome, false, language)
+}
+
+fn describe_work(outcome: &Outcome, follows_repair: bool, language: Language) -> Sentence {
     if !outcome.end.is_loaded() {
-        return language.sentence(keys::HAPPENED_UNFINISHED, &Facts::new());
+        let key = match follows_repair {
+            true => keys::HAPPENED_UNFINISHED_UNREPAIRED,
+            false => keys::HAPPENED_UNFINISHED,
+        };
+        return language.sentence(key, &Facts::new());
     }
     let counts = outcome.counts;
     let changes = [
@@ -73,6 +92,8 @@ pub fn recovery_work(outcome: &Outcome, language: Language) -> Sentence {
         .map(|coverage| language.sentence(keys::COVERAGE_SENTENCE, &coverage.facts()));
     let key = if outcome.end.fails() {
         keys::HAPPENED_WORK_LATER
+    } else if follows_repair {
+        keys::HAPPENED_WORK_UNREPAIRED
     } else {
         keys::HAPPENED_WORK
     };

@@ -11,7 +11,7 @@ use storescope::language::{keys, numbers};
 use storescope::model::Outcome;
 use storescope::model::result::advice::AdvisedAction;
 use storescope::model::result::outcome::EndKind;
-use storescope::view_model::summary::happened::what_happened;
+use storescope::view_model::summary::happened::shutdown_and_recovery;
 use storescope::view_model::summary::{
     DescribedStep, Invocation, Summary, Warning, edited_notice, step,
 };
@@ -107,7 +107,9 @@ impl SummaryScreen<'_> {
                 .flat_map(|note| layout.rows("", note, &[])),
         );
         lines.extend(layout.section(keys::SCREEN_NOTE, notes));
-        let happened = what_happened(self.outcome, layout.language);
+        let mut commands = summary.steps.iter().flat_map(|step| &step.commands);
+        let repairs = commands.any(|command| command.subcommand == Some("repair"));
+        let happened = shutdown_and_recovery(self.outcome, repairs, layout.language);
         lines.extend(layout.paragraphs(keys::SCREEN_HAPPENED, &happened));
         lines
     }
