@@ -1,7 +1,7 @@
 //! Says what some problems lead to as it is, and after the steps. That includes the harms that
 //! their findings state, but that no simulation counts.
 
-use super::{Assumption, Diagnosis, Headline, Problem, WaitReason};
+use super::{AdvisedStep, Assumption, Diagnosis, Headline, Ledger, Problem, WaitReason};
 use crate::collections::{SortedMap, SortedSet};
 use crate::model::effect::{ClaimSubject, Cure, Effect, When};
 use crate::model::harm::{Harm, HarmClass};
@@ -28,6 +28,12 @@ pub(crate) enum Consequence {
     /// The messages that an earlier startup truncated are overwritten.
     Overwritten,
     Exported,
+    /// Of the messages that stay lost, the steps export those that are intact.
+    PartlyExported {
+        destroyed: u64,
+        exported: u64,
+        is_lower_bound: bool,
+    },
     AlreadyLost,
     DependsOnRestore,
     Avoided,
@@ -103,7 +109,11 @@ impl Diagnosis {
             _ if !is_harmless && remedies().any(Remedy::needs_copy) => {
                 Consequence::DependsOnRestore
             }
+            _ if !is_harmless && self.steps().iter().any(AdvisedStep::analyses_again) => {
+                Consequence::DependsOnStep
+            }
             None => Consequence::Unknown,
+            Some(cost) if let Some(export) = self.export_of(cost) => export,
             Some(cost) if let Some(harms) = Consequence::of(harms_after, Some(cost)) => harms,
             _ if is_harmless || remedies().next().is_none() => match now {
                 Some(_) => as_it_is.clone(),
@@ -123,6 +133,28 @@ impl Diagnosis {
         [as_it_is, after_steps]
     }
 
+    /// Returns true if the steps export every message that stays lost.
+    pub(crate) fn exports_all_losses(&self) -> bool {
+        let exported = self.intact_messages_to_export();
+        let is_all = |ledger: &Ledger| ledger.total.lost() == exported && !ledger.is_lower_bound();
+        exported > 0 && self.advised().is_some_and(is_all)
+    }
+
+    /// Says how much of the `cost` after the repair the steps export. The export is counted only
+    /// for the whole store.
+    fn export_of(&self, cost: &Cost) -> Option<Consequence> {
+        let (lost, exported) = (cost.lost(), self.intact_messages_to_export());
+        if lost > 0 && self.exports_all_losses() {
+            return Some(Consequence::Exported);
+        }
+        let has_all_losses = self.advised()?.total.lost() == lost;
+        (has_all_losses && (1..lost).contains(&exported)).then(|| Consequence::PartlyExported {
+            destroyed: lost.saturating_sub(exported),
+            exported,
+            is_lower_bound: cost.is_lower_bound,
+        })
+    }
+
     /// Like [`Self::consequences`], for the problems that call for no step, such as the
     /// redeliveries of any crash. Returns `None` if they cost nothing.
     pub(crate) fn other_consequences(&self) -> Option<[Consequence; 2]> {
@@ -133,11 +165,15 @@ impl Diagnosis {
             .collect();
         let [now, after] = total_costs(&others);
         let after = after.filter(|_| self.action != AdvisedAction::Unknown);
+        // Beside a problem, the key index is left to the line that describes the recovery.
+        let has_causes = others.len() < self.problems.len();
         let consequences = [now, after].map(|total| {
+            let mut harms = counted(total.as_ref());
+            harms.retain(|harm, _| !has_causes || *harm != Harm::LostIndex);
             let otherwise = total
                 .as_ref()
                 .map_or(Consequence::Unknown, |_| Consequence::NoLoss);
-            Consequence::of(counted(total.as_ref()), total.as_ref()).unwrap_or(otherwise)
+            Consequence::of(harms, total.as_ref()).unwrap_or(otherwise)
         });
         let has_harms =
             |consequence: &Consequence| matches!(consequence, Consequence::Harms { .. });
@@ -238,9 +274,10 @@ impl Diagnosis {
             };
         }
         let mut harms = counted(cost);
-        // The simulation has counted what the startup itself loses.
+        // The simulation has counted what the startup itself loses, if any of it is left.
         let is_counted = |effect: &Effect| {
-            cost.is_some() && (effect.when, effect.harm) == (When::NextStartup, Harm::LostMessages)
+            cost.is_some_and(|cost| effect.cure != Cure::Restore || !cost.harms.is_empty())
+                && (effect.when, effect.harm) == (When::NextStartup, Harm::LostMessages)
         };
         let worst = problems
             .iter()

@@ -59,6 +59,10 @@ impl AdvisedStep {
         matches!(&self.kind, StepKind::Apply(remedies) if remedies.contains(&Remedy::ListLosses))
     }
 
+    pub(crate) fn analyses_again(&self) -> bool {
+        matches!(self.kind, StepKind::AnalyseAgain)
+    }
+
     /// Returns true if the step starts the broker.
     pub fn starts_broker(&self) -> bool {
         matches!(self.kind, StepKind::Start)

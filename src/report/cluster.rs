@@ -133,7 +133,7 @@ fn blocks(words: &ClusterWords<'_>, options: &ReportOptions) -> Vec<Block> {
     document.push(Block::Picture(diagram::replicas::draw(
         comparison, language, WIDTH,
     )));
-    write_problems(&summary.causes, &mut document);
+    write_problems(&summary, &mut document);
     // This report has no appendix for the commands.
     let with_commands = |step: &DescribedStep| advice::with_commands(step.clone(), language);
     write_recommendation(&summary, with_commands, &mut document);

@@ -7,6 +7,7 @@ use crate::contents::consumer_offsets::GroupProgress;
 use crate::contents::loss_table::LostTopic;
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
+use crate::model::result::basis::Basis;
 use crate::view_model::results::{consumer_offsets, losses, plans};
 use serde::{Deserialize, Serialize};
 
@@ -92,8 +93,17 @@ fn write_affected_consumers(report: &ReportContext<'_>, document: &mut Document)
         .filter(|group| group.next.again.is_some() || group.next.skipped.is_some())
         .map(|group| affected_group_row(group, language))
         .collect();
+    let is_unaffected = incident_sentences.is_empty() && rows.is_empty();
+    // The groups of absent files are not known.
+    if is_unaffected
+        && Basis::of(report.outcome, report.evidence.plans.as_deref())
+            .files
+            .is_decisive
+    {
+        return;
+    }
     document.heading(keys::REPORT_CONCERNED);
-    if incident_sentences.is_empty() && rows.is_empty() {
+    if is_unaffected {
         let key = no_affected_consumers_key(report, &offsets.groups);
         document.add_translated_paragraph(key, &facts! {});
     }
@@ -132,7 +142,9 @@ fn affected_group_row(group: &GroupProgress, language: Language) -> [Sentence; 3
 fn write_plans(report: &ReportContext<'_>, document: &mut Document) {
     let language = report.language;
     let all = report.evidence.plans.as_deref().unwrap_or_default();
-    let Some(as_it_is) = all.iter().find(|plan| plan.is_unrepaired()) else {
+    // By itself, the plan to change nothing would read as a recommendation.
+    let as_it_is = all.iter().find(|plan| plan.is_unrepaired());
+    let Some(as_it_is) = as_it_is.filter(|_| all.len() > 1) else {
         return;
     };
     let rows = all.iter().map(|plan| {

@@ -8,13 +8,15 @@ use crate::contents::loss_table::LostTopic;
 use crate::facts;
 use crate::language::{Sentence, keys, numbers};
 use crate::model::Fact;
+use crate::model::finding::FindingRole;
+use crate::model::replay::lane::is_internal_topic;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::basis::Basis;
 use crate::model::result::outcome::EndKind;
 use crate::model::versions::release::VersionSource;
 use crate::view_model::Tone;
-use crate::view_model::results::{consumer_offsets, losses, reconcile, startup_time};
-use crate::view_model::summary::{DescribedStep, ListedCause, Summary, edited_notice};
+use crate::view_model::results::{losses, reconcile, startup_time};
+use crate::view_model::summary::{DescribedStep, Summary, edited_notice};
 
 /// The first page shows at most this many warnings and topics. The appendix has the rest.
 const MAX_WARNINGS: usize = 6;
@@ -46,7 +48,7 @@ pub(super) fn write_first_page(
     if outcome.end.kind != EndKind::Unreadable {
         document.push(Block::Picture(result_diagram(report)));
     }
-    write_problems(&summary.causes, document);
+    write_problems(summary, document);
     if let Some(impact) = impact(report, summary) {
         document.heading(keys::REPORT_IMPACT);
         document.paragraph([impact]);
@@ -71,15 +73,26 @@ pub(super) fn write_first_page(
     document.push(Block::SmallPrint(join_sentences(notes)));
 }
 
-/// Adds the problems with the numbers of their pins, and with both costs.
-pub(super) fn write_problems(causes: &[ListedCause], document: &mut Document) {
-    let separator = document.language.text(keys::HAPPENED_COMMA);
+/// Adds the problems with the numbers of their pins, and with both costs. A last row has what the
+/// startup costs apart from them.
+pub(super) fn write_problems(summary: &Summary, document: &mut Document) {
+    let language = document.language;
+    let separator = language.text(keys::HAPPENED_COMMA);
     let cell = |harms: &[String]| Sentence::plain(&harms.join(separator));
-    let rows = (1..).zip(causes).map(|(number, cause)| {
+    let rows = (1..).zip(&summary.causes).map(|(number, cause)| {
         let costs = &cause.costs;
         [
             count_cell(number),
             cause.sentence.clone(),
+            cell(&costs.as_it_is),
+            cell(&costs.after_steps),
+        ]
+    });
+    let others = summary.other_costs.iter();
+    let others = others.filter(|_| !summary.causes.is_empty()).map(|costs| {
+        [
+            Sentence::default(),
+            Sentence::plain(language.text(keys::RESULT_OTHER_COSTS)),
             cell(&costs.as_it_is),
             cell(&costs.after_steps),
         ]
@@ -90,7 +103,7 @@ pub(super) fn write_problems(causes: &[ListedCause], document: &mut Document) {
         ColumnKey::Text(keys::REPORT_COST_AS_IT_IS),
         ColumnKey::Text(keys::RESULT_AFTER_STEPS),
     ];
-    document.table(columns, rows, usize::MAX);
+    document.table(columns, rows.chain(others), usize::MAX);
 }
 
 /// Returns the time of the newest message, if it is known.
@@ -233,28 +246,19 @@ fn impact(report: &ReportContext<'_>, summary: &Summary) -> Option<Sentence> {
     Some(join_sentences(sentences))
 }
 
-/// Lists the first warnings, the serious consumer incidents, and how many warnings are left out.
+/// Lists the first warnings, and how many are left out. The appendix has the applications' own
+/// failures, which are no part of the incident.
 fn write_warnings(report: &ReportContext<'_>, summary: &Summary, document: &mut Document) {
     // Warnings about retention come first, because data that is deleted soon after startup matters
     // more than what recovery itself does.
     let mut warnings: Vec<_> = summary.warnings.iter().collect();
+    warnings.retain(|warning| !warning.finding.is(FindingRole::Workload));
     warnings.order_by_cached_key(|warning| !warning.finding.is_later());
     let mut items: Vec<Sentence> = warnings
         .iter()
         .take(MAX_WARNINGS)
         .map(|warning| warning.short.clone())
         .collect();
-    if let Some(offsets) = &report.evidence.positions {
-        let incidents = consumer_offsets::serious_incident_labels(offsets, report.language);
-        if !incidents.is_empty() {
-            let label = Sentence::plain(report.translate(keys::POSITIONS_CONSUMERS));
-            let stop = report.translate(keys::VERDICT_FULL_STOP);
-            let sentences = incidents
-                .iter()
-                .map(|text| Sentence::plain(text).ended(stop));
-            items.push(sentences.fold(label, Sentence::then));
-        }
-    }
     let omitted = warnings.len().saturating_sub(MAX_WARNINGS);
     if omitted > 0 {
         let facts = facts! { n = omitted };
@@ -274,7 +278,12 @@ fn describe_affected_topics(report: &ReportContext<'_>, topics: &[LostTopic]) ->
     let names = topics.iter().take(MAX_TOPICS);
     let names: Vec<String> = names
         .map(|topic| {
-            let name = losses::topic_label(&topic.topic, report.language);
+            let name = match is_internal_topic(&topic.topic) {
+                true => report
+                    .language
+                    .plain(keys::REPORT_WAITING_IN, &facts! { topic = &topic.topic }),
+                false => losses::topic_label(&topic.topic, report.language).to_owned(),
+            };
             format!("{name} ({})", count_cell(topic.lost))
         })
         .collect();

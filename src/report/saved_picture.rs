@@ -179,7 +179,7 @@ pub(super) fn heading_lines(
         .map(|(pin, cause)| {
             let facts = facts! {
                 n = pin.number,
-                cause = cause.brief.clone().first_sentence().to_string(),
+                cause = cause.short(language).to_string(),
                 cost = cause.costs.as_it_is.join(language.text(keys::HAPPENED_COMMA)),
             };
             ("key", language.plain(keys::PICTURE_KEY, &facts))

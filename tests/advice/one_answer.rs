@@ -168,8 +168,8 @@ fn a_loss_that_the_repair_only_reduces_is_not_called_avoided() {
 fn timed_messages_that_the_downtime_loses_are_attributed_to_it() {
     let at = |time| screen(&incident("rocketmq-5.3.3-killed").with(&format!("--at {time}")));
     let text = at("2027-01-04T01:00Z");
-    assert!(text.contains("down too long for 365 of them"), "{text}");
-    assert!(!at("2026-12-25T23:30Z").contains("down too long"));
+    assert!(text.contains("365 timed messages will never be delivered, because the timer skips what is over 168 hours overdue"), "{text}");
+    assert!(!at("2026-12-25T23:30Z").contains("hours overdue"));
 }
 
 #[test]
@@ -185,6 +185,6 @@ fn the_retention_step_names_the_partitions_that_the_setting_does_not_keep() {
     let later = site("kafka-healthy-streams").with("--at 2027-01-04T01:00Z");
     assert_says(
         &later,
-        &["Also copy the 4 partitions whose retention is set elsewhere"],
+        &["Back up the 4 partitions whose retention is set elsewhere"],
     );
 }

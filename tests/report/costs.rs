@@ -18,7 +18,7 @@ fn each_problem_has_an_outcome_in_both_columns() {
     for (name, costs) in [
         (
             "kafka-follower-time-index",
-            "| Records may be missed | Avoided |",
+            "| Records may be missed | Prevented |",
         ),
         (
             "kafka-kraft-meta-properties-removed",
@@ -30,7 +30,7 @@ fn each_problem_has_an_outcome_in_both_columns() {
         ),
         (
             "rocketmq-delay-offsets-emptied",
-            "| 20 delivered again | Avoided |",
+            "| 20 delivered again | Prevented |",
         ),
         ("rocketmq-lost-queue", "| No loss | No loss |"),
     ] {
@@ -47,7 +47,7 @@ fn a_headline_that_allows_a_startup_names_what_retention_deletes() {
         "{text}"
     );
     assert!(
-        text.contains("| 4 files deleted | The step avoids it |"),
+        text.contains("| 4 files deleted | Prevented by hand |"),
         "{text}"
     );
 }
@@ -67,7 +67,7 @@ fn retention_hides_no_loss_and_takes_one_step() {
 fn a_precaution_is_not_credited_with_a_harm_that_remains() {
     let text = first_page(&operation("kafka-stray-written", ""));
     assert!(
-        text.contains("| Records not served | Depends on the step |"),
+        text.contains("| Records not served | Not simulated |"),
         "{text}"
     );
     assert!(!text.contains("loses no record"), "{text}");

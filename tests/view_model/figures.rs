@@ -11,7 +11,7 @@ use storescope::model::result::plan::Plan;
 use storescope::model::{Facts, Outcome};
 use storescope::report::{Format, ReportOptions, report};
 use storescope::view_model::results::{consumer_offsets, losses, plans, reconcile, verdict};
-use storescope::view_model::summary::happened::what_happened;
+use storescope::view_model::summary::happened::{shutdown_and_recovery, what_happened};
 use storescope::view_model::summary::{Summary, summary};
 use storescope::{Analysis, facts};
 
@@ -371,7 +371,9 @@ pub fn figures_agree(screen: &str, analysis: &Analysis) -> Result<bool, String> 
     figures.compare_timeline(&happened.to_string());
     figures.compare_losses_and_export();
     figures.compare_consumers();
-    figures.compare_text("terminal", screen, &happened);
+    let repairs = figures.summary.has_repair_command();
+    let in_terminal = shutdown_and_recovery(&figures.outcome, repairs, ENGLISH).unwrap();
+    figures.compare_text("terminal", screen, &in_terminal);
     figures.compare_report(&happened);
     match figures.disagreements.is_empty() {
         true => Ok(figures.summary.lost > 0),

@@ -126,7 +126,7 @@ fn check_redaction(page: &Page<'_>, shown: &Summary, plans: &[Plan]) -> Result<(
         saved_picture(&input, &options, &picture)
     });
     for number in 1..=shown.pins.len() {
-        let line = format!("class=\"key\">{number}. ");
+        let line = format!("class=\"key\">Problem {number}: ");
         ensure!(
             named.contains(&line) && aliased.contains(&line),
             "pin {number} has no key"

@@ -68,6 +68,9 @@ fn find_cause(
     let is_about_absent_partitions =
         |other: &Finding| ids::subject(&other.id) == Some(ClaimSubject::Partitions);
     let is_absent = (outcome.partitions.iter()).all(|it| it.name != log.as_str());
+    // Records that the logs keep are lost only with a partition that the broker does not serve.
+    let is_not_served = finding.harm() == Some(Harm::LostInternal);
+    let hides_partitions = |other: &Finding| other.is(FindingRole::UnknownToMetadata);
     let by_role = match ids::role(&finding.id) {
         Some(FindingRole::MissingLogFile) => {
             let previous = finding
@@ -93,6 +96,7 @@ fn find_cause(
                 find(&|it| is_of_queues && it.findings.iter().any(leaves_messages_unserved))
             })
             .or_else(|| find(&|it| it.origin == Origin::Fault && shares_queue(it)))
+            .or_else(|| find(&|it| is_not_served && it.findings.iter().any(hides_partitions)))
             .or_else(|| find(&|it| is_absent && it.findings.iter().any(is_about_absent_partitions)))
             .or_else(|| find(&|it| scopes.iter().any(|scope| hides_history_of(it, scope)))),
         // The timer loses the messages that a truncation removes from the commit log.

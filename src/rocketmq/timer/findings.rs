@@ -139,8 +139,13 @@ fn lost_messages_finding(
     let of_users = lost
         .iter()
         .filter(|it| !topics::is_internal(&it.properties.topic));
-    let expired = of_users.filter(|it| it.due < startup_ms.saturating_sub(lookback_ms));
+    let expired = of_users
+        .clone()
+        .filter(|it| it.due < startup_ms.saturating_sub(lookback_ms));
     if let expired @ 1.. = expired.count() {
+        if expired < of_users.count() {
+            finding.facts.extend(facts! { some = expired });
+        }
         let hours = pos_of(lookback_ms).div_ceil(HOUR_MS);
         finding
             .facts

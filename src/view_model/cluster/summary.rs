@@ -98,6 +98,7 @@ fn cost_labels(words: &ClusterWords<'_>, problem: &ClusterProblem<'_>) -> CostLa
         _ if problem.exported() > 0 || problem.cause == ClusterCause::Fork => {
             (count(problem.lost.as_it_is), text(keys::HARM_EXPORTED))
         }
+        ClusterCause::Absent => (count(None), text(keys::CLUSTER_COST_ABSENT)),
         ClusterCause::WipedVoter => (count(None), text(keys::HARM_AVOIDED)),
         _ => (count(problem.lost.as_it_is), count(problem.lost.advised)),
     };

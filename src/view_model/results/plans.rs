@@ -137,7 +137,8 @@ pub fn describe_result(
     if expect.starts
         && let Some(remaining_problem) = &plan.lacks
     {
-        sentences.push(language.sentence(&format!("lacks.{remaining_problem}"), &facts! {}));
+        let own = language.find_sentence(&format!("lacks.{remaining_problem}"), &facts! {});
+        sentences.push(own.unwrap_or_else(|| language.sentence(keys::PLAN_LACKS, &facts! {})));
     }
     sentences.extend(describe_consumer_problems(plan, language));
     // A plan that fails to start or depends on a backup has no losses to compare.

@@ -5,8 +5,9 @@ use super::{Invocation, SummaryContext, cause, warnings, with_diagnosis};
 use crate::collections::Order;
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
-use crate::model::Outcome;
+use crate::model::harm::Harm;
 use crate::model::result::outcome::EndKind;
+use crate::model::{Finding, Outcome};
 use crate::view_model::results::{losses, verdict};
 
 const MAX_SIDE_EFFECTS: usize = 2;
@@ -74,6 +75,9 @@ fn describe_first_cause(context: &SummaryContext<'_>) -> Sentence {
 
 fn describe_costs(context: &SummaryContext<'_>) -> Sentence {
     let mut hazards = Vec::from_iter(context.outcome.hazards().filter(|it| it.is_serious()));
+    // The count of the lost messages includes these.
+    let is_counted = |it: &Finding| it.harm() == Some(Harm::LostMessages);
+    hazards.retain(|hazard| context.lost_user_message_count() == 0 || !is_counted(hazard));
     hazards.order_by_key(|hazard| hazard.severity);
     let mut side_effects = Vec::from_iter(
         hazards

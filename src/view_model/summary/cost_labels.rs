@@ -91,6 +91,15 @@ fn describe(context: &SummaryContext<'_>, consequence: Consequence) -> Vec<Strin
                     .plain(keys::HARM_TORN, &facts! { bytes = bytes }),
             ];
         }
+        Consequence::PartlyExported {
+            destroyed,
+            exported,
+            is_lower_bound,
+        } => {
+            let mut facts = context.amount(destroyed, is_lower_bound);
+            facts.extend(facts! { exported = exported });
+            return vec![context.language.plain(keys::HARM_PARTLY_EXPORTED, &facts)];
+        }
         Consequence::NoLoss => keys::HARM_NONE,
         Consequence::Unknown => keys::HARM_UNKNOWN,
         Consequence::Overwritten => keys::HARM_OVERWRITTEN,

@@ -61,7 +61,8 @@ fn leads_with_repair(context: &SummaryContext<'_>) -> bool {
         Headline::Start(_) => context.lost_user_message_count() > 0,
         _ => false,
     };
-    repairs_before_start(context) && !is_only_altered && has_no_other_headline
+    let is_exported = context.diagnosis.exports_all_losses();
+    repairs_before_start(context) && !is_only_altered && !is_exported && has_no_other_headline
 }
 
 fn action_and_reason(context: &SummaryContext<'_>) -> (Tone, Sentence) {
@@ -107,6 +108,10 @@ fn action_and_reason(context: &SummaryContext<'_>) -> (Tone, Sentence) {
             let on_no_node = (lost > 0).then(|| context.text(keys::SUMMARY_ON_NO_NODE));
             (Tone::Warn, order.then(on_no_node.unwrap_or_default()))
         }
+        Headline::Start(_) if lost > 0 && context.diagnosis.exports_all_losses() => (
+            Tone::Warn,
+            context.count_sentence(keys::SUMMARY_STEPS_THEN_START_EXPORTED, lost),
+        ),
         Headline::Start(_) if leads_with_repair(context) && lost > 0 => (
             Tone::Warn,
             with_losses(
@@ -374,9 +379,11 @@ fn wait_headline(context: &SummaryContext<'_>, reason: WaitReason) -> Sentence {
 fn unavoidable_losses(context: &SummaryContext<'_>, reason: WaitReason) -> Sentence {
     match reason {
         _ if context.diagnosis.action() == AdvisedAction::Restore => Sentence::default(),
-        WaitReason::Harm(Harm::LostMessages, _) if waits_only_for_retention(context) => {
-            context.text(keys::SUMMARY_WAITS_FOR_RETENTION)
-        }
+        WaitReason::Harm(Harm::LostMessages, _) if waits_only_for_retention(context) => context
+            .text(match context.diagnosis.exports_all_losses() {
+                true => keys::SUMMARY_WAITS_FOR_RETENTION_EXPORTED,
+                false => keys::SUMMARY_WAITS_FOR_RETENTION,
+            }),
         WaitReason::Harm(harm, _) | WaitReason::Uncounted(harm) if harm > Harm::Altered => {
             losses_after_steps(context)
         }
@@ -394,6 +401,9 @@ fn losses_after_steps(context: &SummaryContext<'_>) -> Sentence {
     let advised = context.diagnosis.advised();
     match advised.map_or(0, |ledger| ledger.total.of(Harm::LostMessages)) {
         0 => Sentence::default(),
+        lost if context.diagnosis.exports_all_losses() => {
+            context.count_sentence(keys::SUMMARY_EXPORTS_ANYWAY, lost)
+        }
         lost => context.sentence(
             keys::SUMMARY_LOSES_ANYWAY,
             &context.amount(lost, context.is_lower_bound()),
@@ -428,7 +438,9 @@ fn describe_repair(
         RepairEffect::PreventsAndSaves(saved) => {
             context.count_sentence(keys::SUMMARY_REPAIR_PREVENTS_AND_SAVES, saved)
         }
-        RepairEffect::Prevents => context.text(keys::SUMMARY_REPAIR_PREVENTS),
+        RepairEffect::Prevents => {
+            (context.text(keys::SUMMARY_REPAIR_PREVENTS)).then(losses_after_steps(context))
+        }
         RepairEffect::LimitsHarm => match remaining_repeats(context, reason) {
             Some(0) => context.text(keys::SUMMARY_REPAIR_PREVENTS),
             Some(n) => context.count_sentence(keys::SUMMARY_REPAIR_REDUCES, n),

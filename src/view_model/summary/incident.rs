@@ -243,6 +243,7 @@ fn remedy(context: &SummaryContext<'_>) -> Sentence {
         }
         (_, Headline::Start(Objection::NoLog)) => context.text(keys::INCIDENT_CHECK_VOLUME),
         (_, Headline::StartAfterTruncation) => context.text(keys::INCIDENT_RESEND),
+        _ if diagnosis.exports_all_losses() => context.text(keys::INCIDENT_EXPORT_INTACT),
         _ if context.lost_user_message_count() > 0 => context.text(keys::INCIDENT_RESEND),
         (_, Headline::AllClear(_)) if diagnosis.steps().iter().all(AdvisedStep::starts_broker) => {
             context.text(keys::INCIDENT_NO_STEP)

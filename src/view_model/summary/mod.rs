@@ -111,6 +111,13 @@ pub struct Summary {
 }
 
 impl Summary {
+    /// Returns true if one of the steps runs `storescope repair`.
+    #[doc(hidden)]
+    pub fn has_repair_command(&self) -> bool {
+        let mut commands = self.steps.iter().flat_map(|step| &step.commands);
+        commands.any(|command| command.subcommand == Some("repair"))
+    }
+
     /// Returns the headline without its [`Self::lead`].
     pub fn reason(&self) -> Sentence {
         let mut reason = self.headline.clone();

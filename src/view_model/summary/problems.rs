@@ -9,7 +9,7 @@ use super::{SummaryContext, join_sentences};
 use crate::collections::{Order, SortedSet};
 use crate::decode::num::long_of;
 use crate::facts;
-use crate::language::{Sentence, keys, numbers};
+use crate::language::{Language, Sentence, keys, numbers};
 use crate::model::Facts;
 use crate::model::effect::Cure;
 use crate::model::finding::FindingRole;
@@ -37,6 +37,20 @@ pub struct ListedCause {
     pub costs: CostLabels,
     /// True if it is what expires only because time has passed.
     pub is_downtime: bool,
+}
+
+impl ListedCause {
+    /// Returns the first sentence, and how many more problems the entry has if it lists them.
+    #[doc(hidden)]
+    pub fn short(&self, language: Language) -> Sentence {
+        let (first, rest) = self.brief.clone().split_first_sentence();
+        match self.problems.len().saturating_sub(1) {
+            n @ 1.. if !rest.is_empty() && !self.is_downtime => {
+                first.then(language.sentence(keys::CAUSE_MORE_ALIKE, &facts! { n = n }))
+            }
+            _ => first,
+        }
+    }
 }
 
 /// Some problems with their indexes.

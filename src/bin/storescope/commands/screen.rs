@@ -107,8 +107,7 @@ impl SummaryScreen<'_> {
                 .flat_map(|note| layout.rows("", note, &[])),
         );
         lines.extend(layout.section(keys::SCREEN_NOTE, notes));
-        let mut commands = summary.steps.iter().flat_map(|step| &step.commands);
-        let repairs = commands.any(|command| command.subcommand == Some("repair"));
+        let repairs = summary.has_repair_command();
         let happened = shutdown_and_recovery(self.outcome, repairs, layout.language);
         lines.extend(layout.paragraphs(keys::SCREEN_HAPPENED, &happened));
         lines

@@ -78,7 +78,7 @@ fn render_problem(props: &ProblemsProps, number: usize, cause: &ListedCause) -> 
     let words = if is_selected {
         cause.sentence.clone()
     } else {
-        cause.brief.clone().first_sentence()
+        cause.short(props.language)
     };
     let name = props
         .language
