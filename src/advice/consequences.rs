@@ -103,16 +103,16 @@ impl Diagnosis {
                 Remedy::Repair { .. } | Remedy::Offer { .. } | Remedy::Settings { .. }
             )
         });
+        let analyses_again = self.steps().iter().any(AdvisedStep::analyses_again);
         let after_steps = match &after {
             _ if self.action == AdvisedAction::Unknown => Consequence::Unknown,
             None if self.action == AdvisedAction::Restore => Consequence::DependsOnRestore,
             _ if !is_harmless && remedies().any(Remedy::needs_copy) => {
                 Consequence::DependsOnRestore
             }
-            _ if !is_harmless && self.steps().iter().any(AdvisedStep::analyses_again) => {
-                Consequence::DependsOnStep
-            }
             None => Consequence::Unknown,
+            // The cost is that of the store before the steps that change it.
+            Some(_) if !harms_after.is_empty() && analyses_again => Consequence::DependsOnStep,
             Some(cost) if let Some(export) = self.export_of(cost) => export,
             Some(cost) if let Some(harms) = Consequence::of(harms_after, Some(cost)) => harms,
             _ if is_harmless || remedies().next().is_none() => match now {
