@@ -27,20 +27,7 @@ pub enum ReplicaError {
 }
 
 impl Analysis {
-    /// Opens the store of each node among `files`, and returns it with the name of its folder. The
-    /// result is empty if there is only one node.
-    pub fn nodes_from_files(
-        files: Store,
-        options: &RecoveryOptions,
-        progress: &mut dyn FnMut(Progress),
-    ) -> Vec<(String, Self)> {
-        Self::of_nodes(
-            input::SUPPORTED.open_nodes(files, options, progress),
-            options,
-        )
-    }
-
-    pub(super) fn of_nodes(
+    pub(crate) fn of_nodes(
         nodes: Vec<(String, input::OpenedStore)>,
         options: &RecoveryOptions,
     ) -> Vec<(String, Self)> {

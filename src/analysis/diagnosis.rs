@@ -134,7 +134,7 @@ impl Analysis {
 }
 
 /// Writes the advice and the problems into the outcome.
-pub(super) fn record_advice(
+pub(crate) fn record_advice(
     outcome: &mut Outcome,
     diagnosis: &Diagnosis,
     plans: Option<&[Plan]>,

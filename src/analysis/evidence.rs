@@ -4,13 +4,10 @@ use super::Analysis;
 use super::assessment::LossRunCollector;
 use crate::broker::RecoveryOptions;
 use crate::evidence::{Evidence, inputs};
-use crate::input::OpenedStore;
 use crate::lab::SimulationError;
 use crate::model::result::check_report::CheckReport;
 use crate::model::result::outcome::EndKind;
-use crate::model::{Finding, Outcome, Progress};
-use crate::planner::assessment::AssessmentScope;
-use crate::store::Store;
+use crate::model::{Outcome, Progress};
 
 impl Analysis {
     /// Collects all answers for a report or a capsule, and sets the scope that those need. For a
@@ -142,29 +139,4 @@ impl Analysis {
             ..self.options.clone()
         }
     }
-}
-
-/// Like [`collect_evidence_in_scope`] with the default scope, which does not use the current time
-/// and does not read all of a large log.
-#[doc(hidden)]
-pub fn collect_evidence(
-    store: &Store,
-    found: &[Finding],
-    options: &RecoveryOptions,
-    progress: &mut dyn FnMut(Progress),
-) -> Result<Evidence, SimulationError> {
-    collect_evidence_in_scope(store, found, options, AssessmentScope::default(), progress)
-}
-
-/// Returns the [`Analysis::evidence`] of a store. `found` are the findings from opening it.
-#[doc(hidden)]
-pub fn collect_evidence_in_scope(
-    store: &Store,
-    found: &[Finding],
-    options: &RecoveryOptions,
-    scope: AssessmentScope,
-    progress: &mut dyn FnMut(Progress),
-) -> Result<Evidence, SimulationError> {
-    let opened = OpenedStore::new(store.clone(), found.to_vec());
-    Analysis::new(opened, options, scope).evidence(progress)
 }

@@ -15,14 +15,14 @@
 //! | `node` | Answers for the store as one node of a cluster. |
 //! | `nodes_in_input` | Compares the stores and the summary files of one input. |
 //! | `open` | Opens a store on disk. |
-//! | `recording` | Writes the results of an assessment into an outcome. |
+//! | `what_if` | Compares a scenario with the startup. |
 //! | `repaired` | Analyses the store that a plan produces. |
 //! | `summary_files` | Finds and reads the summaries of nodes. |
 
 mod assessment;
 mod check;
 mod compare;
-mod diagnosis;
+pub(crate) mod diagnosis;
 mod evidence;
 mod guard;
 mod intact_messages;
@@ -32,18 +32,16 @@ mod node;
 pub(crate) mod nodes_in_input;
 #[cfg(not(target_arch = "wasm32"))]
 mod open;
-mod recording;
 mod repaired;
 pub(crate) mod summary_files;
+mod what_if;
 
 pub use compare::ReplicaError;
-pub use evidence::{collect_evidence, collect_evidence_in_scope};
 pub use guard::GuardAnalysis;
 pub use intact_messages::IntactMessages;
 pub use node::{ClusterNode, NodeRepair};
 #[cfg(not(target_arch = "wasm32"))]
 pub use open::{OpenError, displaced_names_path, names_file_path};
-pub use recording::{assess_and_record_advice, try_other_releases};
 pub use repaired::{PathUse, path_use};
 
 use crate::broker::salvage::{ExportSelection, ExportSummary};

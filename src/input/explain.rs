@@ -39,19 +39,6 @@ pub struct LogReader<'b> {
 }
 
 impl<'b> BrokerList<'b> {
-    /// Explains the logs in the input, which may be compressed or in archives. Of the options,
-    /// only the broker counts.
-    pub fn explain_logs(
-        self,
-        input: Store,
-        options: &RecoveryOptions,
-        progress: &mut dyn FnMut(Progress),
-    ) -> Result<ExplainedInput, ReadError> {
-        let mut reader = self.log_reader(options);
-        reader.read_files(input, progress)?;
-        Ok(reader.finish())
-    }
-
     /// Returns a reader for logs that are not all files. Of the options, only the broker counts.
     pub fn log_reader(self, options: &RecoveryOptions) -> LogReader<'b> {
         // The version does not matter, so the broker's name is enough.

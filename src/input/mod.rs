@@ -722,8 +722,5 @@ pub(crate) fn options_select_same_files(
         && settings.all(|key| options.settings.get(*key) == other.settings.get(*key))
 }
 
-/// Parses the configuration file of any supported broker. Returns `None` if it is not one, or
-/// cannot be read.
-pub fn read_conf(file: &StorePath, bytes: &dyn ReadAt) -> Option<BrokerConf> {
-    read_conf_with_broker(file, bytes).map(|(_, conf)| conf)
-}
+#[doc(hidden)]
+pub use crate::compat::input::root::*;

@@ -201,20 +201,6 @@ impl BrokerList<'_> {
     }
 }
 
-/// Adds the effect of retention in the first hour to the outcome. Does nothing unless the options
-/// give a startup time.
-pub fn add_retention_forecast(
-    original: &Store,
-    started: &mut RecoveryResult,
-    options: &RecoveryOptions,
-) {
-    if let Some(at) = options.at
-        && let Some(clean_up) = first_hour_retention(original, started, options, at)
-    {
-        started.outcome.add_retention(at, clean_up);
-    }
-}
-
 /// Predicts what retention deletes in the first hour after a startup at `at`, in Unix milliseconds.
 ///
 /// Returns `None` if the broker does not start, if its retention is not simulated, or if the input
@@ -318,3 +304,6 @@ pub fn check_store_with_outcome(
     report.findings.order_by_key(|finding| finding.severity);
     Ok(report)
 }
+
+#[doc(hidden)]
+pub use crate::compat::operations::root::*;

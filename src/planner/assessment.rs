@@ -324,22 +324,6 @@ pub(super) fn prepare_simulator<'s>(
     })
 }
 
-/// Returns the plans worth offering, best first, after reading the entire log. They always include
-/// starting the store unchanged.
-pub fn find_plans(
-    store: &Store,
-    started: &RecoveryResult,
-    options: &RecoveryOptions,
-    progress: &mut dyn FnMut(Progress),
-) -> Result<Vec<Plan>, SimulationError> {
-    let scope = AssessmentScope {
-        whole_log: true,
-        faster_plans: true,
-        ..AssessmentScope::default()
-    };
-    evaluate_repair_plans(store, started, options, scope, &mut drop, progress)
-}
-
 /// Writes the result of [`evaluate_repair_plans`] into an outcome.
 pub(crate) fn record_assessment(outcome: &mut Outcome, plans: Result<&[Plan], &SimulationError>) {
     match plans {
@@ -361,3 +345,6 @@ fn record_read_error(outcome: &mut Outcome, error: &ReadError) {
     let finding = Finding::new(ids::LOSSES_UNREAD, Severity::Warning, None, facts);
     outcome.findings.insert(0, finding.limiting());
 }
+
+#[doc(hidden)]
+pub use crate::compat::planner::assessment::*;

@@ -78,69 +78,6 @@ fn propose_repairs(
     Ok(safeguard.admit(repairs)?)
 }
 
-/// The data directory that the shell script for a repair plan copies and edits.
-pub struct RepairScriptDirectory<'s> {
-    /// The directory's folder in the input, if the store was joined from several directories.
-    pub folder: Option<&'s StorePath>,
-    pub files: &'s Store,
-    /// The plan, with the settings that point into a copy of this directory.
-    pub plan: Plan,
-}
-
-/// Returns the directory that a plan changes. It is an error if the store was joined from several
-/// directories and the plan's edits do not single out one; [`operations::copy_layout`] covers that.
-pub fn repair_script_directory<'s>(
-    store: &'s Store,
-    options: &RecoveryOptions,
-    plan: &Plan,
-) -> Result<RepairScriptDirectory<'s>, String> {
-    let mut plan = plan.clone();
-    match changed_directories(store, &plan).as_slice() {
-        [] => Ok(RepairScriptDirectory {
-            folder: None,
-            files: store,
-            plan,
-        }),
-        [(folder, files)] => {
-            let analyzer = input::model_for(store, options).impact_analyzer();
-            plan.paths =
-                analyzer.map_or_else(Vec::new, |analyzer| analyzer.path_settings(files, options));
-            Ok(RepairScriptDirectory {
-                folder: Some(folder),
-                files,
-                plan,
-            })
-        }
-        several => {
-            let folders: Vec<&str> = several.iter().map(|(folder, _)| folder.as_str()).collect();
-            Err(format!(
-                "this plan changes several log directories: {}",
-                folders.join(", ")
-            ))
-        }
-    }
-}
-
-/// Returns the directories of a joined store in which `plan` edits a folder, or all of them if
-/// there is no such directory. The list is empty if the store was not joined.
-fn changed_directories<'s>(store: &'s Store, plan: &Plan) -> Vec<&'s (StorePath, Store)> {
-    let edited_folders: Vec<StorePath> = plan
-        .steps()
-        .filter_map(|step| step.path()?.as_str().split('/').next())
-        .map(StorePath::new)
-        .collect();
-    let changed: Vec<_> = store
-        .directories
-        .iter()
-        .filter(|(_, files)| edited_folders.iter().any(|folder| files.is_dir(folder)))
-        .collect();
-    if changed.is_empty() {
-        store.directories.iter().collect()
-    } else {
-        changed
-    }
-}
-
 pub(super) fn collect_if_damaged(damaged: &mut Vec<Loss>, loss: &Loss) {
     if loss.fate.is_loss() && !loss.readable {
         damaged.push(loss.clone());
@@ -665,3 +602,6 @@ fn restore_plan(files: BTreeSet<StorePath>, repair_id: &str, note_id: &str) -> P
 fn edits_same_file(step: &Edit, shortcut: &Repair) -> bool {
     step.path().is_some() && shortcut.edits.iter().any(|edit| edit.path() == step.path())
 }
+
+#[doc(hidden)]
+pub use crate::compat::planner::plans::*;

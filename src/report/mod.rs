@@ -38,7 +38,7 @@ pub mod script;
 
 pub use cluster::cluster_report;
 pub use picture::Figure;
-pub use saved_picture::{PictureOptions, saved_outcomes, saved_picture, timeline_svg};
+pub use saved_picture::{PictureOptions, saved_outcomes, saved_picture};
 
 use crate::advice::Diagnosis;
 use crate::collections::SortedSet;

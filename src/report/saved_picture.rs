@@ -33,19 +33,6 @@ pub struct PictureOptions<'p> {
     pub made_ms: Option<i64>,
 }
 
-/// Like [`saved_picture`], without a verdict.
-pub fn timeline_svg(
-    input: &DiagramInput<'_>,
-    options: &TrackOptions<'_>,
-    with_names: bool,
-) -> String {
-    let picture = PictureOptions {
-        with_names,
-        ..PictureOptions::default()
-    };
-    saved_picture(input, options, &picture)
-}
-
 /// Returns the tracks with a heading, the problems' pins and the legend as a complete SVG file.
 pub fn saved_picture(
     input: &DiagramInput<'_>,

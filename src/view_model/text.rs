@@ -14,10 +14,8 @@ use super::summary::{edited_notice, startup_result};
 use crate::collections::SortedMap;
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
-use crate::model::result::advice::AdvisedAction;
 use crate::model::result::basis::{PremiseState, Subject};
 use crate::model::result::check_report::CheckReport;
-use crate::model::versions::release::VersionSource;
 use crate::model::{Fact, Finding, Outcome, Severity, Step};
 
 /// Stores the English text in the outcome's result and findings, so that a reader of the JSON
@@ -213,27 +211,6 @@ pub fn verdict_lines(outcome: &Outcome, language: Language) -> Vec<String> {
         .collect()
 }
 
-/// Renders the complete outcome: the verdict, amounts, partitions, findings and every step.
-pub fn outcome_lines(outcome: &Outcome, language: Language) -> Vec<String> {
-    let fallback = verdict::advice_to_copy_older_files(outcome, language)
-        .then(verdict::advice_without_plans(outcome, language));
-    let mut lines = verdict_lines(outcome, language);
-    let mut line = |words: String| lines.push(words);
-    if outcome.broker.version_source() != VersionSource::Given {
-        let release = format!("{} {}", outcome.broker.family, outcome.broker.release);
-        line(language.plain(keys::CANDIDATES_ASSUMED, &facts! { release = release }));
-    }
-    let advice = outcome.advice.as_ref();
-    let next = advice.map_or(fallback, |advice| Sentence::plain(&advice.sentence));
-    let mut next = Sentence::plain(language.text(keys::NEXT_LABEL)).then(next);
-    if advice.is_some_and(|advice| advice.action == AdvisedAction::Repair) {
-        next = next.then(language.sentence(keys::NEXT_PLAN, &facts! {}));
-    }
-    line(plain_text(&next));
-    lines.extend(detail_lines(outcome, language));
-    lines
-}
-
 /// Renders the details that the summary leaves out: other versions, the byte totals, the
 /// partitions, every finding and every step.
 pub fn detail_lines(outcome: &Outcome, language: Language) -> Vec<String> {
@@ -291,12 +268,15 @@ fn final_store_state(outcome: &Outcome) -> crate::model::replay::map::StoreState
     outcome.map.at(&outcome.trace, u32::MAX)
 }
 
-fn plain_text(sentence: &Sentence) -> String {
+pub(crate) fn plain_text(sentence: &Sentence) -> String {
     sentence.to_string()
 }
 
 #[doc(hidden)]
 pub use crate::compat::view_model::text::*;
+
+#[doc(hidden)]
+pub use crate::compat::view_model::outcome_lines::*;
 
 #[cfg(test)]
 mod tests {

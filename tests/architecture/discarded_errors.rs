@@ -111,7 +111,7 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
         &[
             ("input/archives", "open_archive"),
             ("bin/storescope/settings_file", "read"),
-            ("analysis/recording", "count_losses"),
+            ("analysis/what_if", "count_losses"),
             ("store/disk/mod", "open"),
         ],
     ),

@@ -37,7 +37,7 @@ pub struct DiagramData {
 
 /// A topic or a partition that can have a row in a diagram.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(super) struct TopicOrPartition {
+pub(crate) struct TopicOrPartition {
     pub name: String,
     /// The indices of a topic's queues in `StoreStateAtStep::lanes`, which lists the log, the
     /// queues and the index files.
@@ -216,7 +216,7 @@ impl DiagramData {
     }
 
     /// Returns all topics or partitions, the most affected first.
-    pub(super) fn members(&self) -> impl Iterator<Item = &TopicOrPartition> {
+    pub(crate) fn members(&self) -> impl Iterator<Item = &TopicOrPartition> {
         self.user.iter().chain(&self.internal)
     }
 

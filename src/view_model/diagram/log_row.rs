@@ -14,7 +14,7 @@ pub(super) const MIN_LOSS_WIDTH: f64 = 5.0;
 
 /// A half-open range of offsets that is drawn with one fill.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct PaintedRange {
+pub(crate) struct PaintedRange {
     pub from: i64,
     pub to: i64,
     pub paint: Paint,

@@ -11,7 +11,6 @@
 //! | [`pin`] | where each problem is |
 //! | [`tracks`] | a log and what depends on it, at any step and zoom |
 //! | [`replicas`] | the logs of several nodes on a shared axis |
-//! | `table` | the numbers after recovery |
 //! | [`paint`] | colours and patterns |
 //! | [`svg`] | the element tree |
 
@@ -20,12 +19,11 @@ pub(super) mod damage;
 pub mod data;
 mod log_row;
 pub mod paint;
-mod partition_log;
+pub(crate) mod partition_log;
 pub mod pin;
 pub mod replicas;
 mod rows;
 pub mod svg;
-mod table;
 pub mod tracks;
 
 use super::common::broker_terms::broker_specific_text_key;
@@ -130,7 +128,7 @@ impl DiagramInput<'_> {
     }
 
     /// Returns the name of a topic. A damaged record may have none.
-    fn topic_name(&self, topic: &str) -> String {
+    pub(crate) fn topic_name(&self, topic: &str) -> String {
         match topic {
             "" => self.language.text(keys::LOSSES_UNKNOWN_TOPIC),
             topic => topic,
@@ -202,15 +200,9 @@ pub struct DiagramTable {
     pub rows: Vec<Vec<String>>,
 }
 
-/// Returns the numbers of the picture after recovery as a table.
-pub fn result_table(input: &DiagramInput<'_>) -> DiagramTable {
-    if input.outcome.broker.has_partitions() {
-        table::partition_offsets_table(input)
-    } else {
-        table::topic_counts_table(input)
-    }
-}
-
 pub use crate::compat::view_model::steps::{self, draw_result};
 #[doc(hidden)]
 pub use crate::compat::view_model::{diagram_partitions as partitions, overview};
+
+#[doc(hidden)]
+pub use crate::compat::view_model::result_table::*;

@@ -97,7 +97,7 @@ impl Paint {
     }
 
     /// Returns true if this fill marks lost messages.
-    pub(super) fn is_loss(self) -> bool {
+    pub(crate) fn is_loss(self) -> bool {
         matches!(self, Self::Loss(_))
     }
 

@@ -16,7 +16,7 @@ use crate::view_model::layout::timeline::interpolate;
 const TRUNCATED: Paint = Paint::Loss(LossClass::Truncated);
 
 /// A partition with its losses.
-pub(super) struct PartitionLog<'p> {
+pub(crate) struct PartitionLog<'p> {
     input: DiagramInput<'p>,
     lane: Option<usize>,
     pub name: &'p str,
@@ -25,7 +25,7 @@ pub(super) struct PartitionLog<'p> {
 }
 
 /// A segment file, which covers the offsets `from..to`.
-pub(super) struct Segment<'p> {
+pub(crate) struct Segment<'p> {
     /// The file's index in `StoreStateAtStep::files`.
     pub index: usize,
     pub file: &'p MapFile,
@@ -48,7 +48,7 @@ impl Segment<'_> {
 }
 
 /// Returns the offset that is stored on disk, or else the one that recovery computes.
-pub(super) fn stored_or_recovered(offset: BeforeAfter) -> Option<i64> {
+pub(crate) fn stored_or_recovered(offset: BeforeAfter) -> Option<i64> {
     offset.before.or(offset.after)
 }
 

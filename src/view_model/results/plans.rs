@@ -221,13 +221,6 @@ fn describe_counts(counts: &[(&str, u64)], language: Language) -> Vec<Sentence> 
         .collect()
 }
 
-/// Counts what blocks consumers: the locations at which their decoder fails, and the stuck
-/// transactions.
-pub(crate) fn count_consumer_blockers(expect: &ExpectedPlanResult) -> u64 {
-    let transactions = expect.effects.unwrap_or_default().transactions_stuck;
-    expect.decoder_failures().saturating_add(transactions)
-}
-
 /// Describes the effects of a plan that block consumers or deliver aborted records to them.
 pub(crate) fn describe_consumer_problems(plan: &Plan, language: Language) -> Vec<Sentence> {
     let effects = plan.expect.effects.unwrap_or_default();
@@ -329,27 +322,6 @@ fn messages_saved_by(repair: &ExpectedPlanResult, as_it_is: &ExpectedPlanResult)
     lost(as_it_is).saturating_sub(lost(repair))
 }
 
-/// Says why the best repair should be carried out before the broker is started. Returns `None` if
-/// no repair is advised.
-pub fn explain_why_repair_first(plans: &[Plan], language: Language) -> Option<Sentence> {
-    let as_it_is = plans.iter().find(|plan| plan.is_unrepaired())?;
-    let better = best_repair(plans)?;
-    let (before, saved) = (&as_it_is.expect, messages_saved(plans).unwrap_or(0));
-    let key = if !as_it_is.is_served() {
-        keys::PLAN_NEXT_STARTS
-    } else if saved > 0 {
-        keys::PLAN_NEXT_SAVES
-    } else if count_consumer_blockers(before) > count_consumer_blockers(&better.expect) {
-        keys::PLAN_NEXT_PASSES
-    } else if before.lost_by_crash > better.expect.lost_by_crash {
-        keys::PLAN_NEXT_LASTS
-    } else {
-        keys::PLAN_NEXT_AVOIDS
-    };
-    let lost = better.expect.user_lost().unwrap_or(0);
-    Some(language.sentence(key, &facts! { lost = lost, saved = saved }))
-}
-
 /// Returns a short label for the result of a plan, and its colour.
 pub fn result_label(plan: &Plan, language: Language) -> (Sentence, Tone) {
     match (plan.expect.starts, plan.expect.user_lost()) {
@@ -441,6 +413,9 @@ pub fn describe_fastest_plan(plans: &[Plan], language: Language) -> Option<Sente
 pub use crate::compat::view_model::figures::restore_and_repair_advice;
 #[doc(hidden)]
 pub use crate::compat::view_model::results_plans::*;
+
+#[doc(hidden)]
+pub use crate::compat::view_model::repair_first::*;
 
 #[cfg(test)]
 mod tests {

@@ -1,13 +1,22 @@
 //! The numbers of the picture after recovery, as a table.
 
-use super::data::TopicOrPartition;
-use super::partition_log::{PartitionLog, stored_or_recovered};
-use super::{DiagramInput, DiagramTable};
 use crate::decode::num::{long_len, long_of};
 use crate::language::{keys, numbers};
+use crate::view_model::diagram::data::TopicOrPartition;
+use crate::view_model::diagram::partition_log::{PartitionLog, stored_or_recovered};
+use crate::view_model::diagram::{DiagramInput, DiagramTable};
+
+/// Returns the numbers of the picture after recovery as a table.
+pub fn result_table(input: &DiagramInput<'_>) -> DiagramTable {
+    if input.outcome.broker.has_partitions() {
+        partition_offsets_table(input)
+    } else {
+        topic_counts_table(input)
+    }
+}
 
 /// Returns a table with the rebuilt, truncated and lost counts of each topic.
-pub(super) fn topic_counts_table(input: &DiagramInput<'_>) -> DiagramTable {
+fn topic_counts_table(input: &DiagramInput<'_>) -> DiagramTable {
     let headings = [
         keys::DIAGRAM_COLUMN_TOPIC,
         keys::DIAGRAM_COLUMN_QUEUES,
@@ -31,7 +40,7 @@ pub(super) fn topic_counts_table(input: &DiagramInput<'_>) -> DiagramTable {
 }
 
 /// Returns a table with the offsets and the losses of each partition.
-pub(super) fn partition_offsets_table(input: &DiagramInput<'_>) -> DiagramTable {
+fn partition_offsets_table(input: &DiagramInput<'_>) -> DiagramTable {
     let headings = [
         keys::DIAGRAM_COLUMN_PARTITION,
         keys::DIAGRAM_COLUMN_LOG_START,
