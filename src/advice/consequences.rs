@@ -104,6 +104,7 @@ impl Diagnosis {
             )
         });
         let analyses_again = self.steps().iter().any(AdvisedStep::analyses_again);
+        let is_side_effect = !is_harmless && remedies().next().is_none();
         let after_steps = match &after {
             _ if self.action == AdvisedAction::Unknown => Consequence::Unknown,
             None if self.action == AdvisedAction::Restore => Consequence::DependsOnRestore,
@@ -112,7 +113,9 @@ impl Diagnosis {
             }
             None => Consequence::Unknown,
             // The cost is that of the store before the steps that change it.
-            Some(_) if !harms_after.is_empty() && analyses_again => Consequence::DependsOnStep,
+            Some(_) if analyses_again && (!harms_after.is_empty() || is_side_effect) => {
+                Consequence::DependsOnStep
+            }
             Some(cost) if let Some(export) = self.export_of(cost) => export,
             Some(cost) if let Some(harms) = Consequence::of(harms_after, Some(cost)) => harms,
             _ if is_harmless || remedies().next().is_none() => match now {

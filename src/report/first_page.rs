@@ -273,15 +273,20 @@ fn write_warnings(report: &ReportContext<'_>, summary: &Summary, document: &mut 
 /// Says when the lost messages were stored, and which topics lose the most.
 fn describe_affected_topics(report: &ReportContext<'_>, topics: &[LostTopic]) -> Vec<Sentence> {
     let when = storage_span(topics).map(|(from, to)| {
-        report.sentence(keys::REPORT_IMPACT_STORED, &facts! { from = from, to = to })
+        let key = match from == to {
+            true => keys::REPORT_IMPACT_STORED_AT,
+            false => keys::REPORT_IMPACT_STORED,
+        };
+        report.sentence(key, &facts! { from = from, to = to })
     });
     let names = topics.iter().take(MAX_TOPICS);
     let names: Vec<String> = names
         .map(|topic| {
             let name = match is_internal_topic(&topic.topic) {
-                true => report
-                    .language
-                    .plain(keys::REPORT_WAITING_IN, &facts! { topic = &topic.topic }),
+                true => report.language.plain(
+                    keys::REPORT_INTERNAL_TOPIC,
+                    &facts! { topic = &topic.topic },
+                ),
                 false => losses::topic_label(&topic.topic, report.language).to_owned(),
             };
             format!("{name} ({})", count_cell(topic.lost))

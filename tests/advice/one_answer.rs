@@ -188,3 +188,13 @@ fn the_retention_step_names_the_partitions_that_the_setting_does_not_keep() {
         &["Back up the 4 partitions whose retention is set elsewhere"],
     );
 }
+
+#[test]
+fn each_step_has_a_cause_and_each_cause_its_cure() {
+    let two_producers = operation("kafka-transaction-times-out", "");
+    assert_says(&two_producers, &["1 more is like it", "producer 2"]);
+    let two_causes = incident("rocketmq-three-gib-no-queues");
+    assert_says(&two_causes, &["The repair cures cause 2"]);
+    let nothing_to_export = screen(&operation("rocketmq-queue-gap", ""));
+    assert!(!nothing_to_export.contains("export"), "{nothing_to_export}");
+}

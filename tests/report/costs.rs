@@ -118,3 +118,26 @@ fn redeliveries_that_two_findings_count_do_not_raise_the_exit_status() {
     let output = site("rocketmq-delay-offsets-emptied").run("recover");
     assert_eq!(output.status.code(), Some(0));
 }
+
+#[test]
+fn a_cost_says_what_is_exported_missing_or_not_simulated() {
+    for (name, costs) in [
+        ("rocketmq-transaction-passed", "| Exported, to send again |"),
+        (
+            "kafka-segments-gone",
+            "| Records may be missed | Depends on the restore |",
+        ),
+        ("kafka-zk-under-kraft", "| Not simulated |"),
+    ] {
+        let text = first_page(&operation(name, ""));
+        assert!(text.contains(costs), "{name}: {text}");
+        assert!(!text.contains("| No loss |"), "{name}: {text}");
+    }
+}
+
+#[test]
+fn a_plan_says_in_words_which_repair_it_lacks() {
+    let store = operation("rocketmq-timed-message-too-large", "");
+    let report = written(&store, "report", "report.md");
+    assert!(report.contains("exceeds the size limit"), "{report}");
+}

@@ -69,8 +69,11 @@ fn find_cause(
         |other: &Finding| ids::subject(&other.id) == Some(ClaimSubject::Partitions);
     let is_absent = (outcome.partitions.iter()).all(|it| it.name != log.as_str());
     // Records that the logs keep are lost only with a partition that the broker does not serve.
-    let is_not_served = finding.harm() == Some(Harm::LostInternal);
-    let hides_partitions = |other: &Finding| other.is(FindingRole::UnknownToMetadata);
+    let is_not_served =
+        outcome.broker.has_partitions() && finding.harm() == Some(Harm::LostInternal);
+    let hides_partitions = |other: &Finding| {
+        other.is(FindingRole::UnknownToMetadata) || leaves_messages_unserved(other)
+    };
     let by_role = match ids::role(&finding.id) {
         Some(FindingRole::MissingLogFile) => {
             let previous = finding

@@ -132,7 +132,14 @@ fn partition_log_end(outcome: &Outcome, language: Language) -> Option<String> {
             let facts = facts! { n = truncated.len() };
             return Some(language.plain(keys::HAPPENED_TRUNCATED_SEVERAL, &facts));
         }
-        ([], [only]) => (keys::HAPPENED_ENDS, only),
+        // After its recovery, the broker can still drop a partition that its metadata lacks.
+        ([], [only])
+            if outcome
+                .losses
+                .is_none_or(|it| it.intact_lost_user_messages() == 0) =>
+        {
+            (keys::HAPPENED_ENDS, only)
+        }
         ([], []) => return None,
         ([], _) => return Some(language.text(keys::HAPPENED_NOT_TRUNCATED).to_owned()),
     };

@@ -7,6 +7,7 @@ use crate::language::{Language, Sentence, keys};
 use crate::model::effect::Cure;
 use crate::model::replay::trace::Mark;
 use crate::model::result::outcome::EndKind;
+use crate::model::result::problem::Problem;
 use crate::view_model::Tone;
 
 impl Diagnosed<'_> {
@@ -60,7 +61,13 @@ fn describe_truncation(context: &SummaryContext<'_>) -> Sentence {
     let end = outcome.marks.get(&Mark::PROCESS_OFFSET);
     match end.and_then(|mark| mark.after).filter(|_| truncates) {
         Some(offset) => {
-            let facts = facts! { offset = offset, n = context.losses.cut };
+            // The losses of the problems, without the broker's own records.
+            let problems = context.diagnosis.problems().iter();
+            let truncations = problems.filter(|problem| problem.cause.kind.truncates());
+            let lost = truncations.filter_map(Problem::lost_as_it_is);
+            let mut facts = facts! { offset = offset };
+            let n = lost.fold(0, u64::saturating_add);
+            facts.extend((n > 0).then(|| ("n".into(), n.into())));
             context.sentence(keys::KNOWN_TRUNCATES, &facts)
         }
         None if outcome.counts.queue_entries_cut > 0 => context.text(keys::KNOWN_KEEPS_LOG),

@@ -5,8 +5,10 @@ use crate::facts;
 use crate::language::{Language, Sentence, keys};
 use crate::model::{Fact, Finding};
 
-/// A list has this many names, and counts the others.
+/// A list of up to this many names is complete.
 const MAX_NAMES: usize = 8;
+/// A longer one has this many examples, and counts the others.
+const EXAMPLES: usize = 3;
 
 /// Joins `names`, and says how many `more` there are.
 pub(super) fn join_names(names: &[String], more: usize, language: Language) -> String {
@@ -20,9 +22,14 @@ pub(super) fn join_names(names: &[String], more: usize, language: Language) -> S
 /// Lists the first few different `names`.
 pub(super) fn list_names<'n>(names: impl Iterator<Item = &'n str>, language: Language) -> String {
     let mut seen = SortedSet::new();
-    let mut names = names.filter(|name| seen.insert(*name));
-    let first: Vec<_> = names.by_ref().take(MAX_NAMES).map(str::to_owned).collect();
-    join_names(&first, names.count(), language)
+    let names = Vec::from_iter(names.filter(|name| seen.insert(*name)));
+    let shown = if names.len() > MAX_NAMES {
+        EXAMPLES
+    } else {
+        MAX_NAMES
+    };
+    let first = Vec::from_iter(names.iter().copied().take(shown).map(str::to_owned));
+    join_names(&first, names.len().saturating_sub(shown), language)
 }
 
 /// Says that `sentence` also holds for those of `names` that it does not mention.

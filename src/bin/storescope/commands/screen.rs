@@ -216,8 +216,9 @@ impl SummaryScreen<'_> {
             return Vec::new();
         }
         let mut text = self.summary.basis.clone();
-        if !self.layout.is_verbose {
-            let n = self.summary.warnings.len() - self.shown_warnings().count();
+        let n = self.summary.warnings.len() - self.shown_warnings().count();
+        // Below a list of steps, "every step" would suggest that some are missing.
+        if !self.layout.is_verbose && (n > 0 || self.summary.only_starts()) {
             let key = if n == 0 {
                 keys::SCREEN_VERBOSE
             } else {

@@ -92,3 +92,14 @@ fn messages_that_only_the_absent_config_could_explain_are_uncertain() -> Result<
     assert!(browser.exists("#to-story[aria-selected=true]")? && browser.exists("#wanted")?);
     Ok(())
 }
+
+#[test]
+fn the_headline_for_a_part_of_a_store_counts_what_its_problem_loses() -> Result<()> {
+    let store = stores::incident("rocketmq-5.3.3-page-zeroed")?;
+    std::fs::remove_dir_all(store.0.join("config"))?;
+    let browser = Browser::on_start_page()?;
+    browser.drop_store(&store.0)?;
+    let headline = browser.advice()?;
+    assert!(headline.contains("discard 14 281 messages"), "{headline}");
+    Ok(())
+}
