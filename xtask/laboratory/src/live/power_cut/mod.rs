@@ -190,7 +190,9 @@ fn run_trial(
         verdict.uncommitted.to_string(),
     ]);
     startup.failures.extend(verdict.failures);
-    stuck_slave::replace_store(&mut startup, &repair.sentences, &hosts, &mut nodes)?;
+    if repair.warns_of_stuck_slave {
+        stuck_slave::replace_store(&mut startup, &hosts, &mut nodes)?;
+    }
     let stores = Vec::from_iter(order.iter().map(|&node| cluster::store_of(folder, node)));
     startup.failures.extend(equality::differences(
         setup.broker,

@@ -3,6 +3,7 @@
 use super::{
     host::Host,
     ssh::{self, REMOTE_SHELL},
+    stuck_slave,
 };
 use crate::{
     Result,
@@ -47,6 +48,7 @@ pub struct Repair {
     pub first_host: Option<usize>,
     /// The steps say that this host may need a token.
     pub allows_token: bool,
+    pub warns_of_stuck_slave: bool,
 }
 
 /// Returns what `--gone` takes for a node.
@@ -139,6 +141,7 @@ pub fn run(
     for arguments in answer.commands_for_one_node() {
         let own = call_on_host(&format!("{arguments} --backup none --json"), &[0, 1, 2])?;
         let own: ClusterAdvice = serde_json::from_str(&own)?;
+        export(&own)?;
         own.own_repair_commands().try_for_each(carry_out)?;
         tool_commands.extend(own.tool_commands());
     }
@@ -152,6 +155,7 @@ pub fn run(
         allows_token: answer.says("token that guard prints"),
         first_host: (hosts.iter().position(starts_first))
             .or_else(|| hosts.iter().position(|host| !starts_last(host))),
+        warns_of_stuck_slave: answer.says(stuck_slave::SYMPTOM),
         sentences: answer.sentences(),
         tool_commands,
         early_commands,

@@ -11,18 +11,16 @@ use crate::{
 use std::fs;
 
 /// Both the note and the slave's log have these words.
-const SYMPTOM: &str = "Failed to find a consistent point";
+pub const SYMPTOM: &str = "Failed to find a consistent point";
 const IDENTITY_FILE: &str = "brokerIdentity";
 
-/// Gives a stuck slave a copy of the master's store, if one of the `sentences` says so. `nodes` has
-/// the process of each of the `hosts`.
+/// Gives a stuck slave a copy of the master's store. `nodes` has the process of each host.
 pub fn replace_store(
     startup: &mut Startup,
-    sentences: &[String],
     hosts: &[Host],
     nodes: &mut Vec<Process>,
 ) -> Result<()> {
-    if hosts.len() != 2 || !sentences.iter().any(|it| it.contains(SYMPTOM)) {
+    if hosts.len() != 2 {
         return Ok(());
     }
     for (index, (slave, master)) in hosts.iter().zip(hosts.iter().rev()).enumerate() {
