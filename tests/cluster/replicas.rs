@@ -345,3 +345,12 @@ fn mixed_owners_are_found_in_a_tar_archive() {
         SEGMENT
     );
 }
+
+/// Neither node can start with its file sizes, whatever becomes of the obstacle.
+#[test]
+fn a_blocked_cluster_still_gets_the_steps_for_the_settings_of_its_nodes() {
+    let nodes = incident("rocketmq-slave-ends-before-master-begins");
+    let steps = json(&nodes, "replicas")["advice"]["steps"].to_string();
+    let own = steps.find("Follow the steps for").expect(&steps);
+    assert!(steps[own..].contains("Compare the nodes again"), "{steps}");
+}

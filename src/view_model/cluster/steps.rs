@@ -10,6 +10,7 @@ use crate::language::{Sentence, keys};
 use crate::model::Fact;
 use crate::model::effect::Cure;
 use crate::model::finding::FindingRole;
+use crate::model::result::advice::AdvisedAction;
 use crate::view_model::summary::{
     DescribedStep, OpenQuestion, OtherAnswer, ShellCommand, step, steps_for_findings,
 };
@@ -23,10 +24,14 @@ impl ClusterWords<'_> {
         let mut steps: Vec<_> = by_hand
             .flat_map(|(index, problem)| self.steps_by_hand(index, problem))
             .collect();
-        if let Some(start) = steps.iter().position(|it| it.starts_broker) {
-            steps.splice(start..start, self.repairs_of_next_masters());
-        }
         let is_blocked = self.diagnosis.needs(Need::Obstacle);
+        if is_blocked {
+            let before_start = steps.iter().take_while(|it| !it.starts_broker).count();
+            steps.splice(
+                before_start..before_start,
+                self.own_steps_despite_obstacles(),
+            );
+        }
         let own = (!is_blocked).then(|| self.steps_on_single_nodes());
         // A repair must not rest on a node that was analysed only in part.
         let (first, later): (Vec<_>, _) =
@@ -203,18 +208,21 @@ impl ClusterWords<'_> {
         )
     }
 
-    /// A node with the newest epoch starts without a repair of all nodes, so it needs its own.
-    fn repairs_of_next_masters(&self) -> Vec<DescribedStep> {
-        let logs = self.diagnosis.comparison.logs.iter();
-        let masters = logs.filter_map(|log| match log.repair.refusal? {
-            Refusal::OtherEpochs { other, .. } => Some(other),
-            _ => None,
-        });
-        let steps = masters.filter_map(|node| {
-            let problems = self.indexes_where(|problem| {
-                matches!(problem.cause, ClusterCause::Own(_))
-                    && problem.need() != Need::Nothing
-                    && problem.nodes.contains(&node)
+    /// Returns the nodes' own steps that an obstacle between them does not postpone. Wrong settings
+    /// can be its cause, and a node with the newest epoch starts without a repair of all nodes.
+    fn own_steps_despite_obstacles(&self) -> Vec<DescribedStep> {
+        let comparison = self.diagnosis.comparison;
+        let starts = |node| {
+            comparison.logs.iter().any(|log| {
+                matches!(log.repair.refusal, Some(Refusal::OtherEpochs { other, .. }) if other == node)
+            })
+        };
+        let steps = (0..comparison.nodes.len()).filter_map(|node| {
+            let problems = self.indexes_where(|problem| match problem.cause {
+                ClusterCause::Own(own) if problem.nodes.contains(&node) => {
+                    own.action == AdvisedAction::Configure || starts(node)
+                }
+                _ => false,
             });
             (!problems.is_empty()).then(|| self.step_on_node(node, problems))
         });
