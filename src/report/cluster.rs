@@ -5,6 +5,7 @@ use super::first_page::{
     names_label, redaction_notice, write_author_notes, write_problems, write_recommendation,
 };
 use super::picture::{WIDTH, svg_file};
+use super::saved_picture::key_line;
 use super::{Format, ReportOptions, html, markdown};
 use crate::collections::{Order, SortedSet};
 use crate::contents::node_report::{NodeStep, Translations};
@@ -113,7 +114,7 @@ fn saved_picture(words: &ClusterWords<'_>, options: &ReportOptions) -> String {
     heading.extend(
         (1..)
             .zip(&summary.causes)
-            .map(|(number, cause)| ("key", format!("{number}. {}", cause.brief))),
+            .map(|(number, cause)| key_line(number, cause, language)),
     );
     svg_file(
         &diagram::replicas::draw(comparison, language, WIDTH),

@@ -94,12 +94,11 @@ fn write_affected_consumers(report: &ReportContext<'_>, document: &mut Document)
         .map(|group| affected_group_row(group, language))
         .collect();
     let is_unaffected = incident_sentences.is_empty() && rows.is_empty();
-    // The groups of absent files are not known.
-    if is_unaffected
-        && Basis::of(report.outcome, report.evidence.plans.as_deref())
-            .files
-            .is_decisive
-    {
+    // The groups of absent files are not known, nor those of partitions that are not served.
+    let lacks_groups =
+        offsets.groups.is_empty() && report.outcome.losses.is_some_and(|it| it.consumed > 0);
+    let basis = Basis::of(report.outcome, report.evidence.plans.as_deref());
+    if is_unaffected && (lacks_groups || basis.files.is_decisive) {
         return;
     }
     document.heading(keys::REPORT_CONCERNED);

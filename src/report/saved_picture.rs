@@ -18,7 +18,7 @@ use crate::view_model::diagram::tracks::{self, TrackOptions};
 use crate::view_model::layout::lane_filter::QueueRowFilter;
 use crate::view_model::layout::timeline::TimelineLayout;
 use crate::view_model::results::startup_time::last_known_write;
-use crate::view_model::summary::{Summary, consequence, edited_notice, summary};
+use crate::view_model::summary::{ListedCause, Summary, consequence, edited_notice, summary};
 
 /// What a saved picture shows besides the tracks.
 #[derive(Clone, Copy, Default)]
@@ -159,17 +159,25 @@ pub(super) fn heading_lines(
         ("name", headline.to_string()),
         ("count", language.plain(keys::PICTURE_ABOUT, &facts)),
     ];
-    let key = summary
-        .pins
-        .iter()
-        .zip(&summary.causes)
-        .map(|(pin, cause)| {
-            let facts = facts! {
-                n = pin.number,
-                cause = cause.short(language).to_string(),
-                cost = cause.costs.as_it_is.join(language.text(keys::HAPPENED_COMMA)),
-            };
-            ("key", language.plain(keys::PICTURE_KEY, &facts))
-        });
+    let causes = summary.causes.iter().take(summary.pins.len());
+    let key = (1..)
+        .zip(causes)
+        .map(|(number, cause)| key_line(number, cause, language));
     edited.into_iter().chain(lines).chain(key).collect()
+}
+
+/// Returns the line that explains a pin, with both costs of its problem.
+pub(super) fn key_line(
+    number: usize,
+    cause: &ListedCause,
+    language: Language,
+) -> (&'static str, String) {
+    let joined = |harms: &[String]| harms.join(language.text(keys::HAPPENED_COMMA));
+    let facts = facts! {
+        n = number,
+        cause = cause.short(language).to_string(),
+        cost = joined(&cause.costs.as_it_is),
+        after = joined(&cause.costs.after_steps),
+    };
+    ("key", language.plain(keys::PICTURE_KEY, &facts))
 }

@@ -176,9 +176,14 @@ pub fn describe_other_releases(outcome: &Outcome, language: Language) -> Vec<Sen
         sentences.push(language.sentence(keys::CANDIDATES_SAME, &facts));
     }
     for candidate in other {
+        // With many partitions, one difference in a rule changes hundreds of figures.
+        const MAX_LISTED: usize = 5;
+        let differs = &candidate.differs;
+        let main =
+            describe_main_difference(differs, language).filter(|_| differs.len() > MAX_LISTED);
         let facts = facts! {
             releases = candidate.releases.join(", "),
-            what = describe_differences(&candidate.differs, language),
+            what = main.unwrap_or_else(|| describe_differences(differs, language)),
         };
         sentences.push(language.sentence(keys::CANDIDATES_DIFFER, &facts));
     }

@@ -102,7 +102,10 @@ fn draw_logs(
     if let n @ 1.. = differing.saturating_sub(MAX_LOGS) {
         let risk = describe_risk(logs, language).filter(|_| state != StoreState::Repaired);
         let facts = facts! { n = n, risk = risk.unwrap_or_default() };
-        let more = language.plain(keys::CLUSTER_PICTURE_MORE, &facts);
+        let more = match state {
+            StoreState::Repaired => language.plain(keys::CLUSTER_PICTURE_MORE_REPAIRED, &facts),
+            _ => language.plain(keys::CLUSTER_PICTURE_MORE, &facts),
+        };
         elements.push(text(
             "count",
             0.0,

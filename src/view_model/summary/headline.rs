@@ -35,6 +35,7 @@ pub(super) fn lead(context: &SummaryContext<'_>, headline: &Sentence) -> &'stati
     // A condition belongs to the action, which would otherwise read as a permission.
     let leads = [
         keys::SUMMARY_LEAD_START_AFTER,
+        keys::SUMMARY_LEAD_START_AFTER_STEPS,
         keys::SUMMARY_LEAD_START_IF,
         key,
     ];

@@ -6,7 +6,6 @@ use super::cost_labels::{CostLabels, cost_labels, uncertain_costs};
 use super::names::{join_names, list_names, mentions, same_applies_to, subject_of};
 use super::sites::site_of;
 use super::{SummaryContext, join_sentences};
-use crate::advice::Consequence;
 use crate::collections::{Order, SortedSet};
 use crate::decode::num::long_of;
 use crate::facts;
@@ -67,8 +66,7 @@ pub(super) fn listed_causes(context: &SummaryContext<'_>) -> Vec<ListedCause> {
     let (explained, faults): (Entry<'_>, _) = faults.into_iter().partition(|(_, problem)| {
         uncertain.is_some() && problem.cause.kind == CauseKind::Unreachable
     });
-    let (mut costs, faults) = (SortedSet::new(), entries(faults));
-    let has_several = faults.len() > 1;
+    let mut costs = SortedSet::new();
     let describe = |(number, entry): (usize, Entry<'_>)| {
         let (indexes, problems): (_, Vec<_>) = entry.into_iter().unzip();
         let brief = describe_causes(context, &problems);
@@ -77,26 +75,15 @@ pub(super) fn listed_causes(context: &SummaryContext<'_>) -> Vec<ListedCause> {
         if !costs.insert(cost.to_string()) {
             cost = describe_cost(context, &brief, &problems, Some(number));
         }
-        let mut sentence = with_effects(context, brief.clone().then(cost), &problems);
-        // Among several causes, nothing else says which one the repair cures.
-        let [_, after_steps] = context.diagnosis.consequences(&problems);
-        if has_several
-            && sentence == brief
-            && after_steps == Consequence::Avoided
-            && context.applied_plan().is_some()
-        {
-            sentence =
-                sentence.then(context.sentence(keys::CAUSE_REPAIRED, &facts! { n = number }));
-        }
         ListedCause {
-            sentence,
+            sentence: with_effects(context, brief.clone().then(cost), &problems),
             brief,
             problems: indexes,
             costs: cost_labels(context, &problems),
             is_downtime: false,
         }
     };
-    let mut listed: Vec<_> = (1..).zip(faults).map(describe).collect();
+    let mut listed: Vec<_> = (1..).zip(entries(faults)).map(describe).collect();
     if let Some(count) = uncertain
         && let Some(limit) = listed.iter_mut().find(|it| lacks_files(context, it))
     {

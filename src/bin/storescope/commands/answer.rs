@@ -71,6 +71,12 @@ impl Layout {
         if let n @ 1.. = faults.len().saturating_sub(shown) {
             rows.push((self.language).plain(keys::ALL_NODES_MORE_PROBLEMS, &facts! { n = n }));
         }
+        if let Some(cured) = summary
+            .cured_causes(self.language)
+            .filter(|_| faults.len() <= shown)
+        {
+            rows.extend(self.rows("", &cured, &[]));
+        }
         let downtime = downtime.iter().map(|cause| &cause.sentence);
         let mut lines = self.section(keys::SCREEN_CAUSE, rows);
         lines.extend(self.paragraphs(keys::SCREEN_DOWNTIME, downtime));
