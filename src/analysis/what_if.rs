@@ -4,7 +4,7 @@ use crate::lab::{SimulationError, WhatIf, options_with_setting_edits};
 use crate::model::result::outcome::LARGE_LOG_BYTES;
 use crate::model::{Outcome, Progress};
 use crate::operations;
-use crate::planner::assessment::{self};
+use crate::planner::assessment;
 use crate::store::Store;
 use crate::view_model::compare::side_by_side::RecoveryComparison;
 use crate::view_model::text;
