@@ -97,8 +97,8 @@ fn write_affected_consumers(report: &ReportContext<'_>, document: &mut Document)
     // The groups of absent files are not known, nor those of partitions that are not served.
     let lacks_groups =
         offsets.groups.is_empty() && report.outcome.losses.is_some_and(|it| it.consumed > 0);
-    let basis = Basis::of(report.outcome, report.evidence.plans.as_deref());
-    if is_unaffected && (lacks_groups || basis.files.is_decisive) {
+    let basis = || Basis::of(report.outcome, report.evidence.plans.as_deref());
+    if is_unaffected && (lacks_groups || basis().files.is_decisive) {
         return;
     }
     document.heading(keys::REPORT_CONCERNED);

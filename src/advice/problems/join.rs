@@ -67,7 +67,7 @@ fn find_cause(
     let is_tail = |it: &Problem| it.as_it_is.as_ref().is_some_and(|cost| cost.is_lower_bound);
     let is_about_absent_partitions =
         |other: &Finding| ids::subject(&other.id) == Some(ClaimSubject::Partitions);
-    let is_absent = (outcome.partitions.iter()).all(|it| it.name != log.as_str());
+    let is_absent = || (outcome.partitions.iter()).all(|it| it.name != log.as_str());
     // Records that the logs keep are lost only with a partition that the broker does not serve.
     let is_not_served =
         outcome.broker.has_partitions() && finding.harm() == Some(Harm::LostInternal);
@@ -100,7 +100,10 @@ fn find_cause(
             })
             .or_else(|| find(&|it| it.origin == Origin::Fault && shares_queue(it)))
             .or_else(|| find(&|it| is_not_served && it.findings.iter().any(hides_partitions)))
-            .or_else(|| find(&|it| is_absent && it.findings.iter().any(is_about_absent_partitions)))
+            .or_else(|| {
+                find(&|it| it.findings.iter().any(is_about_absent_partitions))
+                    .filter(|_| is_absent())
+            })
             .or_else(|| find(&|it| scopes.iter().any(|scope| hides_history_of(it, scope)))),
         // The timer loses the messages that a truncation removes from the commit log.
         Some(FindingRole::SkipsTimers) if ids::subject(&finding.id).is_none() => {

@@ -417,18 +417,17 @@ impl<'r> RunningBroker<'r> {
         queue_id: i32,
         queue_offset: i64,
     ) -> Result<Option<Unit>, ReadError> {
-        let queue = self.queue(topic, queue_id);
-        self.read_queue_entry(queue.and_then(|queue| queue.locate_entry(queue_offset)))
+        self.read_queue_entry(self.place_of_entry(topic, queue_id, queue_offset))
     }
 
     /// Returns the file and the position of the entry at a queue offset.
     pub fn place_of_entry(
         &self,
-        queue: &QueueKey,
+        topic: &str,
+        queue_id: i32,
         queue_offset: i64,
     ) -> Option<(&MappedFile, i32)> {
-        self.queue(&queue.topic, queue.id)?
-            .locate_entry(queue_offset)
+        self.queue(topic, queue_id)?.locate_entry(queue_offset)
     }
 
     fn read_queue_entry(

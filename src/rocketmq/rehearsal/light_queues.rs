@@ -137,13 +137,12 @@ impl Rehearsal<'_> {
             };
             let queue = queues.entry(name.to_owned()).or_default();
             let entry = (self.running).entry_ignoring_min_offset(name, QUEUE_ID, number)?;
-            let right = entry_of(record);
-            if entry.is_some_and(|it| (it.offset, it.size) == (right.offset, right.size)) {
+            if entry.is_some_and(|it| (it.offset, it.size.into()) == (record.offset, record.size)) {
                 queue.add_right(number);
                 continue;
             }
             if entry.is_some() {
-                queue.corrections.insert(number, right);
+                queue.corrections.insert(number, entry_of(record));
             }
             if record.offset < dispatched_from {
                 queue.add_missing(record);
@@ -184,7 +183,7 @@ impl Rehearsal<'_> {
             let own = comparison.corrections.get(&number).copied();
             let written = own.or(previous).or(first_known).unwrap_or(UNWRITTEN);
             last_written = Some((number, written));
-            if let Some((file, position)) = running.place_of_entry(queue, number) {
+            if let Some((file, position)) = running.place_of_entry(&queue.topic, queue.id, number) {
                 let path = queue.folder().join(&file.name);
                 let bytes = written.to_bytes().to_vec();
                 edits.push(Edit::write(path, pos_of(position.into()), bytes));
