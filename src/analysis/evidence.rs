@@ -3,6 +3,8 @@
 use super::Analysis;
 use super::assessment::LossRunCollector;
 use crate::broker::RecoveryOptions;
+use crate::capsule::checksums::Checksums;
+use crate::capsule::pack::PackedCapsule;
 use crate::evidence::{Evidence, inputs};
 use crate::lab::SimulationError;
 use crate::model::result::check_report::CheckReport;
@@ -21,17 +23,27 @@ impl Analysis {
         self.evidence_for_output(shows_checksums, progress)
     }
 
-    /// Like [`Self::evidence`], for a capsule. Unless the scope is the entire log, the files of a
-    /// large store are left to the capsule, which hashes them without their preallocated space.
+    /// Packs all answers into a capsule. `created_ms` is the current time in Unix milliseconds.
     #[doc(hidden)]
-    pub fn evidence_for_capsule(
+    pub fn capsule(
         &mut self,
         with_names: bool,
+        created_ms: i64,
         progress: &mut dyn FnMut(Progress),
-    ) -> Result<Evidence, SimulationError> {
-        const MAX_HASHED_BYTES: u64 = 256 << 20;
-        let is_affordable = self.scope.whole_log || self.store().bytes() <= MAX_HASHED_BYTES;
-        self.evidence_for_output(with_names && is_affordable, progress)
+    ) -> Result<PackedCapsule, SimulationError> {
+        if !with_names {
+            let evidence = self.evidence_for_output(false, progress)?;
+            return Ok(PackedCapsule::redacted(self.store(), evidence, created_ms));
+        }
+        let outcome = &self.startup(progress)?.outcome;
+        let checksums = Checksums::choose(self.store(), outcome, self.scope.whole_log);
+        let evidence = self.evidence_for_output(checksums == Checksums::EntireFiles, progress)?;
+        Ok(PackedCapsule::named(
+            self.store(),
+            evidence,
+            created_ms,
+            checksums,
+        )?)
     }
 
     /// Like [`Self::evidence`], but computes the files' checksums only for an output that shows

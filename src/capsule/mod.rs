@@ -13,6 +13,7 @@
 //!
 //! | module | job |
 //! |---|---|
+//! | `checksums` | decides what the checksums cover |
 //! | [`pack`] | chooses the byte ranges to include and writes the .zip |
 //! | [`open`] | turns a capsule into a store |
 //! | `stored` | the versions of the evidence, and their migrations |
@@ -26,6 +27,7 @@
 //!
 //! [`Evidence`]: crate::evidence::Evidence
 
+pub(crate) mod checksums;
 mod names;
 pub mod open;
 pub mod pack;

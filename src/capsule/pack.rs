@@ -1,11 +1,11 @@
 //! Creates a capsule (a saved analysis): chooses the byte ranges to include, redacts the names, and
 //! writes the .zip.
 
+use super::checksums::Checksums;
 use super::{
     BYTES_FILE, EVIDENCE_FILE, MANIFEST_FILE, Manifest, ManifestFile, SCHEMA, names, stored,
 };
 use crate::collections::{Order, SortedMap};
-
 use crate::evidence::Evidence;
 use crate::evidence::aliases::{AliasTable, Aliases};
 use crate::evidence::inputs::checksum_of_data;
@@ -38,20 +38,22 @@ pub struct PackedCapsule {
     pub table: AliasTable,
 }
 
-/// Packs a store and its analysis into a capsule (a file for sharing). `created_ms` is the current
-/// time in Unix milliseconds. Unless `with_names` is set, all names are redacted and no bytes or
-/// checksums of the store are included.
-pub fn pack(
-    store: &Store,
-    evidence: Evidence,
-    created_ms: i64,
-    with_names: bool,
-) -> Result<PackedCapsule, ReadError> {
-    let contents = match with_names {
-        true => Contents::named(store, evidence)?,
-        false => Contents::redacted(store, evidence),
-    };
-    Ok(contents.into_capsule(created_ms))
+impl PackedCapsule {
+    /// Packs a store and its analysis with their real names. `created_ms` is the current time in
+    /// Unix milliseconds.
+    pub(crate) fn named(
+        store: &Store,
+        evidence: Evidence,
+        created_ms: i64,
+        checksums: Checksums,
+    ) -> Result<Self, ReadError> {
+        Ok(Contents::named(store, evidence, checksums)?.into_capsule(created_ms))
+    }
+
+    /// Packs an analysis without its names, and without any bytes or checksums of the store.
+    pub(crate) fn redacted(store: &Store, evidence: Evidence, created_ms: i64) -> Self {
+        Contents::redacted(store, evidence).into_capsule(created_ms)
+    }
 }
 
 /// Everything that a capsule may show. The capsule is built from this alone, without the store, so
@@ -67,13 +69,13 @@ struct Contents {
 }
 
 impl Contents {
-    fn named(store: &Store, evidence: Evidence) -> Result<Self, ReadError> {
+    fn named(store: &Store, evidence: Evidence, checksums: Checksums) -> Result<Self, ReadError> {
         let ranges = choose_included_byte_ranges(store, &evidence);
         Ok(Self {
             with_names: true,
             name: StorePath::new(store.name()),
             dirs: store.dirs().cloned().collect(),
-            files: manifest_files(store, &evidence, &ranges),
+            files: manifest_files(store, &evidence, &ranges, checksums),
             bytes: read_included_bytes(store, &ranges)?,
             table: AliasTable::new(),
             evidence,
@@ -148,15 +150,17 @@ fn read_included_bytes(store: &Store, ranges: &RangesByFile) -> Result<Vec<u8>, 
 }
 
 /// Describes each file of the store, with its checksum and its included `ranges`.
-fn manifest_files(store: &Store, evidence: &Evidence, ranges: &RangesByFile) -> Vec<ManifestFile> {
+fn manifest_files(
+    store: &Store,
+    evidence: &Evidence,
+    ranges: &RangesByFile,
+    wanted: Checksums,
+) -> Vec<ManifestFile> {
     let inputs = evidence.inputs.iter().flatten();
     let checksums: SortedMap<_, _> = inputs.map(|input| (&input.path, &input.sha256)).collect();
     let start_and_length =
         |range: &Range<u64>| (range.start, range.end.saturating_sub(range.start));
-    // The files of another capsule lack most of their bytes.
-    let hashes_data = evidence.inputs.is_none()
-        && !evidence.outcome.has_large_log()
-        && store.precomputed_results::<Evidence>().is_none();
+    let hashes_data = wanted != Checksums::Nothing && evidence.inputs.is_none();
     let mut files = Vec::new();
     for (path, file) in store.files() {
         // A file that cannot be read to its end gets no checksum.

@@ -6,7 +6,6 @@ use super::losses::{LossList, count_user_losses};
 use super::verify::TrailingZerosCheckProgress;
 use crate::broker::salvage::{ExportSelection, ExportSummary};
 use crate::broker::{BrokerModel, RecoveryOptions, RecoveryResult};
-use crate::capsule::pack::pack;
 use crate::contents::InspectedBytes;
 use crate::contents::loss_table::LossTable;
 use crate::decode::num::usize_of;
@@ -590,11 +589,7 @@ impl StoreSession {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<(String, Option<String>), WorkerError> {
         self.analysis.set_scope(AssessmentScope::default());
-        let answers = self
-            .analysis
-            .starting_now()
-            .evidence_for_capsule(with_names, progress)?;
-        let packed = pack(self.analysis.store(), answers, now_ms, with_names)?;
+        let packed = (self.analysis.starting_now()).capsule(with_names, now_ms, progress)?;
         let written = match page {
             Some(page) => packed.write_page(page, capsule),
             None => packed.write(capsule),

@@ -15,7 +15,7 @@ use std::path::Path;
 use std::process::ExitCode;
 use storescope::Analysis;
 use storescope::analysis::{displaced_names_path, names_file_path};
-use storescope::capsule::pack::{PackedCapsule, pack};
+use storescope::capsule::pack::PackedCapsule;
 use storescope::facts;
 use storescope::language::keys;
 use storescope::model::result::outcome::EndKind;
@@ -82,17 +82,15 @@ pub fn pack_and_write(
     let capsule_file = OutputFile::new_outside_stores(&args.paths, output)?;
     let names_file = OutputFile::new_outside_stores(&args.paths, &names_file_path(output))?;
     let now = now_ms().ok_or("the system clock is set to a time before 1970")?;
-    let (evidence, outcome) = with_read_progress(|progress| {
-        let evidence = analysis.evidence_for_capsule(args.unredacted, progress)?;
-        Ok((evidence, analysis.outcome(progress)?))
+    let (capsule, outcome) = with_read_progress(|progress| {
+        let capsule = analysis.capsule(args.unredacted, now, progress)?;
+        Ok((capsule, analysis.outcome(progress)?))
     })
     .map_err(|error: SimulationError| error.to_string())?;
-    if evidence.outcome.end.kind == EndKind::Unreadable {
+    if outcome.end.kind == EndKind::Unreadable {
         return Err("cannot write a capsule, because the store could not be analysed".to_owned());
     }
     let status = analysis.with_diagnosis(&outcome, |diagnosed| diagnosed.diagnosis.status());
-    let capsule = pack(analysis.store(), evidence, now, args.unredacted)
-        .map_err(|error| error.to_string())?;
     let mut names_files = vec![names_file];
     if !capsule.table.is_empty() {
         keep_names_of_sibling(args, output)?;
