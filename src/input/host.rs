@@ -1,17 +1,13 @@
 //! Opens a store on its broker's host, where the settings say which directories belong to it.
 
 use super::{BrokerList, OpenedStore, owners};
-use crate::broker::{BrokerModel, RecoveryOptions};
+use crate::broker::RecoveryOptions;
 use crate::collections::Order;
-use crate::decode::num::long_of;
 use crate::facts;
-use crate::model::result::destruction::{Deletion, Destruction};
 use crate::model::{Fact, Finding, Scope, Severity, ids};
-use crate::store::host::{DirectoryRole, ListedHost, MisplacedLog};
-use crate::store::{ReadError, Store, StorePath};
-
-/// Misplaced messages are counted in this many bytes, so that `guard` decides before its timeout.
-const MAX_COUNTED_BYTES: u64 = 2 << 30;
+use crate::store::host::{DirectoryRole, HostDirectory, ListedHost, MisplacedLog};
+use crate::store::{Store, StorePath};
+use std::rc::Rc;
 
 impl BrokerList<'_> {
     /// Opens the directories of `host`. `found` are the folders of the input that look like a
@@ -53,44 +49,26 @@ impl BrokerList<'_> {
         let denied = outside
             .filter_map(|log| owners::check_file_permissions(broker, &input, log, store, options));
         opened.findings.extend(denied.filter(Finding::is_serious));
-        let misplaced = broker.misplaced_log(store);
-        let misplaced = misplaced.map(|log| misplaced_log_finding(host, &log));
-        opened.findings.extend(misplaced);
+        if let Some(MisplacedLog { directory, files }) = broker.misplaced_log(store) {
+            opened.findings.push(misplacement(host, directory));
+            opened.store.host = Some(Rc::new(ListedHost {
+                misplaced: Some((directory.clone(), files)),
+                ..host.clone()
+            }));
+        }
         opened
     }
 }
 
-fn misplaced_log_finding(host: &ListedHost, log: &MisplacedLog<'_>) -> Finding {
-    let setting = &log.directory.setting;
+/// Reports that the broker will not open the log files in `directory`.
+pub(crate) fn misplacement(host: &ListedHost, directory: &HostDirectory) -> Finding {
+    let setting = &directory.setting;
     let named = host.opened.iter().filter(|(it, _)| it.setting == *setting);
     let named = Vec::from_iter(named.map(|(it, _)| it.path.as_str()));
     let facts = facts! {
         key = Fact::word(setting.clone()),
         named = Fact::path(named.join(",")),
-        folder = Fact::path(&log.directory.path),
+        folder = Fact::path(&directory.path),
     };
     Finding::new(ids::LOG_MISPLACED, Severity::Warning, None, facts).about(Scope::setting(setting))
-}
-
-/// Returns the messages of a misplaced log. After a startup, new messages take their offsets.
-pub(crate) fn hidden_by_settings(
-    broker: &dyn BrokerModel,
-    store: &Store,
-) -> Result<Option<Deletion>, ReadError> {
-    let Some((host, log)) = store.host.as_ref().zip(broker.misplaced_log(store)) else {
-        return Ok(None);
-    };
-    let (mut messages, mut bytes) = (0u64, 0u64);
-    for (path, file) in log.files.files() {
-        if bytes < MAX_COUNTED_BYTES || messages == 0 {
-            messages = messages.saturating_add(broker.count_intact_messages(&**file, path, 0)?);
-            bytes = bytes.saturating_add(file.size());
-        }
-    }
-    Ok(log.files.files().last().map(|(newest, _)| Deletion {
-        cause: misplaced_log_finding(host, &log),
-        log: newest.clone(),
-        offsets: [messages, log.files.bytes()].map(long_of),
-        destroyed: Destruction::hiding(messages),
-    }))
 }

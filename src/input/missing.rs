@@ -21,10 +21,10 @@ pub(crate) fn report_missing_parts(
     options: &RecoveryOptions,
     outcome: &mut Outcome,
 ) -> Result<(), BadRequest> {
-    if store.host.is_some() {
+    if let Some(host) = &store.host {
         let findings = &mut outcome.findings;
         findings.retain(|it| ![ids::PARTIAL_COPY, ids::PARTIAL_PERHAPS].contains(&it.id.as_str()));
-        if broker.misplaced_log(store).is_none() {
+        if host.misplaced.is_none() {
             findings.splice(0..0, broker.empty_directories(store, options));
         }
         return Ok(());

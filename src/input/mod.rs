@@ -28,7 +28,7 @@ pub use directories::{DirectoryIdentity, DirectoryRelation};
 pub use explain::{ExplainedInput, LogReader};
 pub(crate) use failed_reads::add_failed_read_findings;
 pub use failed_reads::failed_read_findings;
-pub(crate) use host::hidden_by_settings;
+pub(crate) use host::misplacement;
 pub use installation::{JAR_FOLDERS, installed_version, read_conf_with_broker};
 pub(crate) use nodes::{NamedFile, files_named_as_summaries};
 pub use scanners::deserialize_scanner;

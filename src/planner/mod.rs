@@ -13,6 +13,7 @@
 //! | `ranking` | Orders the plans by their harm, which decides the advised one. |
 //! | `verification` | Assesses the result of the advised plan as a store of its own. |
 //! | `unrepaired` | Lists the problems of a startup without any plan, for `guard`. |
+//! | `destruction` | Gathers the rules that say which losses are final. |
 //! | `damage` | Says what happened to the bytes of a damaged record. |
 //! | `basis`, `claims` | Record what the advice assumes, and what was checked. |
 
@@ -21,6 +22,7 @@ mod basis;
 mod claims;
 mod combinations;
 pub(crate) mod damage;
+mod destruction;
 mod finishing;
 mod full_disk;
 mod growing_plan;

@@ -2,6 +2,7 @@
 
 use super::assessment::visit_losses;
 use super::claims::judged_claims;
+use super::destruction::destruction_rules;
 use super::finishing::Finishing;
 use super::ranking::has_no_avoidable_harm;
 use super::safeguard::Safeguard;
@@ -9,7 +10,6 @@ use crate::advice::problems::{LossTally, StartupProblems};
 use crate::broker::advisor::{SimulatedStartup, StartupImpact};
 use crate::broker::{BrokerModel, RecoveryOptions, RecoveryResult};
 use crate::collections::SortedSet;
-use crate::input;
 use crate::lab::{SimulationError, options_with_setting_edits};
 use crate::model::edit::{self, Edit};
 use crate::model::replay::trace::{LogLevel, LogLine};
@@ -466,26 +466,6 @@ impl PlanSimulator<'_> {
             end: Some(second_recovery.outcome.end.kind),
         })
     }
-}
-
-/// Returns the rules by which the startup on the unrepaired store destroys data.
-pub(super) fn destruction_rules(
-    store: &Store,
-    recovery: &RecoveryResult,
-    options: &RecoveryOptions,
-) -> Result<DestructionRules, ReadError> {
-    let broker = input::model_for(store, options);
-    let mut rules = match broker.impact_analyzer() {
-        Some(analyzer) => analyzer.destruction_rules(store, recovery, options)?,
-        None => DestructionRules::default(),
-    };
-    if let Some(salvager) = broker.salvager()
-        && recovery.outcome.ledger.cut_readable.bytes > 0
-    {
-        rules.remains_from = salvager.start_of_truncated_remains(store)?;
-    }
-    (rules.deletions).extend(input::hidden_by_settings(broker, store)?);
-    Ok(rules)
 }
 
 /// Gives `plan` the problems that the startup on the unrepaired store shows by itself, with the

@@ -2,7 +2,8 @@
 
 use super::assessment::{AssessmentScope, prepare_simulator};
 use super::damage::name_damage;
-use super::trial::{destruction_rules, list_truncation};
+use super::destruction::destruction_rules;
+use super::trial::list_truncation;
 use crate::advice::problems;
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::evidence::Evidence;
@@ -57,7 +58,7 @@ pub(crate) fn assess_unrepaired(
             0 => &mut fingerprints.destroyed,
             _ => &mut fingerprints.hidden,
         };
-        fingerprint.add(deletion.log.as_str(), &deletion.offsets);
+        fingerprint.add(deletion.log.as_str(), &deletion.identity);
     }
     let mut plans = [plan];
     let mut all = problems::combine(outcome, &mut plans, Vec::new());

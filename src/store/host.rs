@@ -58,12 +58,15 @@ pub struct Host {
 }
 
 /// The files of a [`Host`].
+#[derive(Clone)]
 pub(crate) struct ListedHost {
     pub broker: String,
     /// The directories that the broker opens, each with its folder in the input if it exists.
     pub opened: Vec<(HostDirectory, Option<StorePath>)>,
     /// The other directories, with their files.
     pub unopened: Vec<(HostDirectory, Store)>,
+    /// The one among them that has log files of the opened store, with only those files.
+    pub misplaced: Option<(HostDirectory, Store)>,
     /// The path of each log, with that file and its rotated predecessors.
     pub logs: Vec<(String, Store)>,
     pub settings_modified_ms: Option<i64>,

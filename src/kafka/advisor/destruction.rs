@@ -48,7 +48,7 @@ fn truncated_metadata(outcome: &Outcome) -> Option<Deletion> {
     Some(Deletion {
         cause,
         log: StorePath::new(layout::METADATA_DIR),
-        offsets: [end, offsets],
+        identity: [end, offsets],
         destroyed: Destruction {
             metadata_records: pos_of(offsets),
             ..Destruction::default()

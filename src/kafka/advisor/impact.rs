@@ -222,7 +222,7 @@ impl<'t> AffectedPartitions<'t> {
             Some(Deletion {
                 cause: finding.clone(),
                 log: log.dir.clone(),
-                offsets: [log.end, log.end],
+                identity: [log.end, log.end],
                 destroyed: Destruction {
                     internal_records: BTreeMap::from([(log.name.topic.clone(), 1)]),
                     ..Destruction::default()

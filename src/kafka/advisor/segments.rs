@@ -209,7 +209,7 @@ impl SegmentChecks {
             deletions.extend(segments.iter().map(|segment| Deletion {
                 cause: cause.clone(),
                 log: segment.dir.clone(),
-                offsets: [segment.offsets.start, segment.offsets.end],
+                identity: [segment.offsets.start, segment.offsets.end],
                 destroyed: Destruction {
                     user_messages: match segment.kept_until_ms {
                         Some(until) if now_ms <= until => segment.records,

@@ -187,7 +187,7 @@ pub(crate) fn remote_deletions(loaded: &LoadedBroker) -> impl Iterator<Item = De
     loaded.lost_epochs.iter().map(|lost| Deletion {
         cause: lost.finding.clone(),
         log: lost.dir.clone(),
-        offsets: [lost.offsets.start, long_of(lost.deleted)],
+        identity: [lost.offsets.start, long_of(lost.deleted)],
         destroyed: Destruction {
             user_messages: lost.deleted,
             ..Destruction::default()

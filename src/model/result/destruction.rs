@@ -114,8 +114,8 @@ pub struct DestructionRules {
 pub struct Deletion {
     pub(crate) cause: Finding,
     pub(crate) log: StorePath,
-    /// The offsets that identify the part of the log.
-    pub(crate) offsets: [i64; 2],
+    /// The numbers by which a token tells these records from others, such as their offsets.
+    pub(crate) identity: [i64; 2],
     /// It is empty if that part is not due yet at this startup time.
     pub(crate) destroyed: Destruction,
 }

@@ -81,6 +81,7 @@ pub(crate) fn open_host(
         broker: host.broker.clone(),
         opened,
         unopened,
+        misplaced: None,
         logs: logs.map(|it| (it.clone(), list_log(it.as_ref()))).collect(),
         settings_modified_ms: modified_ms(&fs::metadata(&host.settings_file)?),
     }));
