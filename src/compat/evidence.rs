@@ -98,6 +98,24 @@ mod root {
 
     #[doc(hidden)]
     impl Evidence {
+        /// Creates analysis results that hold only the outcome of recovery, without repair plans, a
+        /// list of losses or checksums.
+        pub fn from_outcome(outcome: Outcome) -> Self {
+            Self {
+                asked: RecoveryOptions::default(),
+                findings: Vec::new(),
+                outcome,
+                losses: None,
+                plans: None,
+                checked: None,
+                positions: None,
+                inputs: None,
+                lost_topics: None,
+                first_hour: Vec::new(),
+                damage: Vec::new(),
+            }
+        }
+
         pub fn of_start(outcome: Outcome) -> Self {
             Self::from_outcome(outcome)
         }

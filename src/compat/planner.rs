@@ -74,11 +74,32 @@ pub(crate) mod plans {
 
 pub(crate) mod assessment {
     use crate::broker::{RecoveryOptions, RecoveryResult};
-    use crate::lab::SimulationError;
+    use crate::lab::{OtherVersions, SimulationError};
     use crate::model::Progress;
+    use crate::model::result::losses::Loss;
     use crate::model::result::plan::Plan;
-    use crate::planner::assessment::{AssessmentScope, evaluate_repair_plans};
+    use crate::planner::assessment::{AssessmentScope, assess};
     use crate::store::Store;
+
+    pub fn evaluate_repair_plans(
+        store: &Store,
+        started: &RecoveryResult,
+        options: &RecoveryOptions,
+        scope: AssessmentScope,
+        visit: &mut dyn FnMut(Loss),
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Vec<Plan>, SimulationError> {
+        let other_versions = OtherVersions::without_startups(&started.outcome.candidates);
+        assess(
+            store,
+            started,
+            options,
+            scope,
+            other_versions,
+            visit,
+            progress,
+        )
+    }
 
     /// Returns the plans worth offering, best first, after reading the entire log. They always
     /// include starting the store unchanged.

@@ -192,6 +192,16 @@ pub mod result {
     pub mod advice {
         pub use crate::model::result::advice::StatedProblem as Problem;
         pub use crate::model::result::advice::*;
+        use crate::model::result::claim::ClaimState;
+
+        #[doc(hidden)]
+        impl Advice {
+            /// Returns true if the files contradict each other.
+            pub fn has_broken_claim(&self) -> bool {
+                let mut claims = self.claims.iter();
+                claims.any(|claim| claim.state == ClaimState::Broken)
+            }
+        }
     }
 
     pub mod amount {
@@ -203,6 +213,7 @@ pub mod result {
         pub use crate::model::result::check_report::*;
         pub use crate::model::result::check_report::{CheckReport as Checked, CheckTotals as Seen};
         use crate::model::result::outcome::BrokerUsed;
+        use crate::model::{Finding, Severity};
         use crate::store::ReadError;
 
         #[doc(hidden)]
@@ -213,6 +224,13 @@ pub mod result {
             pub fn above_info(&self) -> usize {
                 self.problem_count()
             }
+            /// Returns the number of errors and warnings that affect a step of the startup.
+            pub fn startup_affecting_problem_count(&self) -> usize {
+                let is_met =
+                    |finding: &&Finding| finding.severity < Severity::Info && finding.decisive;
+                self.findings.iter().filter(is_met).count()
+            }
+
             pub fn met_by_start(&self) -> usize {
                 self.startup_affecting_problem_count()
             }

@@ -60,24 +60,6 @@ pub struct Evidence {
 }
 
 impl Evidence {
-    /// Creates analysis results that hold only the outcome of recovery, without repair plans, a
-    /// list of losses or checksums.
-    pub fn from_outcome(outcome: Outcome) -> Self {
-        Self {
-            asked: RecoveryOptions::default(),
-            findings: Vec::new(),
-            outcome,
-            losses: None,
-            plans: None,
-            checked: None,
-            positions: None,
-            inputs: None,
-            lost_topics: None,
-            first_hour: Vec::new(),
-            damage: Vec::new(),
-        }
-    }
-
     /// Returns the saved results of a store that was opened from a saved analysis with partial file
     /// contents. Returns `None` for any other store, or if the results were computed with other
     /// options.

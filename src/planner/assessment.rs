@@ -68,7 +68,7 @@ impl AssessmentScope {
     }
 }
 
-/// Counts the losses of a startup as [`evaluate_repair_plans`] does, without trying any plan.
+/// Counts the losses of a startup as `assess` does, without trying any plan.
 /// `original` is the store before any edit.
 pub(crate) fn count_losses(
     original: &Store,
@@ -100,7 +100,7 @@ pub(crate) fn visit_losses(
     Ok(count)
 }
 
-/// Counts the losses as [`evaluate_repair_plans`] does, and writes the counts into the outcome. A
+/// Counts the losses as `assess` does, and writes the counts into the outcome. A
 /// file that cannot be read adds a finding.
 pub fn record_losses(
     original: &Store,
@@ -128,29 +128,8 @@ fn files_skipped_in_loss_search(
 }
 
 /// Returns the plans for a store, best first. `visit` receives the losses of `started`, the startup
-/// on the unrepaired store.
-pub fn evaluate_repair_plans(
-    store: &Store,
-    started: &RecoveryResult,
-    options: &RecoveryOptions,
-    scope: AssessmentScope,
-    visit: &mut dyn FnMut(Loss),
-    progress: &mut dyn FnMut(Progress),
-) -> Result<Vec<Plan>, SimulationError> {
-    let other_versions = OtherVersions::without_startups(&started.outcome.candidates);
-    assess(
-        store,
-        started,
-        options,
-        scope,
-        other_versions,
-        visit,
-        progress,
-    )
-}
-
-/// Like [`evaluate_repair_plans`]. `other_versions` are the results under the other versions that
-/// could have written the files.
+/// on the unrepaired store. `other_versions` are the results under the other versions that could
+/// have written the files.
 pub(crate) fn assess(
     store: &Store,
     recovery: &RecoveryResult,
@@ -324,7 +303,7 @@ pub(super) fn prepare_simulator<'s>(
     })
 }
 
-/// Writes the result of [`evaluate_repair_plans`] into an outcome.
+/// Writes the result of `assess` into an outcome.
 pub(crate) fn record_assessment(outcome: &mut Outcome, plans: Result<&[Plan], &SimulationError>) {
     match plans {
         Ok(plans) => {

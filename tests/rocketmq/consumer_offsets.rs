@@ -22,7 +22,7 @@ use storescope::rocketmq::release::Release;
 use storescope::rocketmq::startup::metadata::config;
 use storescope::store::{Store, StorePath};
 use storescope::view_model::results::consumer_offsets::lines;
-use storescope::view_model::results::groups::{ConsumerState, consumer_groups};
+use storescope::view_model::results::groups::{ConsumerState, consumer_groups_under_plans};
 
 const RELEASES: [&str; 5] = ["4.9.3", "4.9.8", "5.1.4", "5.3.3", "5.5.1"];
 
@@ -646,7 +646,7 @@ fn dead_letter_messages_are_reported() {
     made().assert_no_finding("positions-dead-letters");
     // They come from the application, and say nothing about how the group resumes.
     let offsets = given_up.offsets("\"ccc@group-1\":{0:0}").consumer_offsets();
-    let groups = consumer_groups(&offsets);
+    let groups = consumer_groups_under_plans(&offsets, &[]);
     let group = groups.iter().find(|it| it.totals.group == "group-1");
     assert_eq!(group.unwrap().state, ConsumerState::Resumes);
 }

@@ -15,7 +15,7 @@ use storescope::view_model::costs::{CostChapter, cost_chapters};
 use storescope::view_model::diagram::tracks::{TrackOptions, axis};
 use storescope::view_model::layout::story::{Chapter, chapters, main_chapter};
 use storescope::view_model::problems::{FindingsByProblem, ProblemClass};
-use storescope::view_model::results::groups::{ConsumerState, consumer_groups};
+use storescope::view_model::results::groups::{ConsumerState, consumer_groups_under_plans};
 use storescope::view_model::summary::summary;
 
 fn story(page: &Page<'_>) -> (Vec<Chapter>, Vec<CostChapter>) {
@@ -243,7 +243,8 @@ fn a_group_past_the_end_comes_first_and_an_abandoned_one_is_not_active() {
     let states = |name: &str| {
         let store = Scratch::unpack(name);
         let analysis = analyse(&store);
-        let groups = consumer_groups(analysis.consumer_offsets(&mut drop).unwrap());
+        let groups =
+            consumer_groups_under_plans(analysis.consumer_offsets(&mut drop).unwrap(), &[]);
         Vec::from_iter(groups.iter().map(|group| (group.state, group.is_active())))
     };
     assert_eq!(
@@ -300,7 +301,7 @@ fn a_group_is_judged_by_all_of_its_queues() {
     let row = offsets.groups.iter().find(read).unwrap().clone();
     let mut state_with = |other: GroupProgress| {
         offsets.groups = vec![row.clone(), other];
-        consumer_groups(&offsets)[0].state
+        consumer_groups_under_plans(&offsets, &[])[0].state
     };
     let overtaken = GroupProgress {
         consumer_offset: Some(-1),
@@ -329,11 +330,17 @@ fn the_warning_about_retention_is_about_every_group_that_loses_unread_messages()
         facts,
     )];
     offsets.groups.retain(|row| row.group == "g_seq");
-    assert_eq!(consumer_groups(&offsets)[0].state, ConsumerState::Resumes);
+    assert_eq!(
+        consumer_groups_under_plans(&offsets, &[])[0].state,
+        ConsumerState::Resumes
+    );
     offsets.groups[0].kept = Some(RetentionDeadline {
         until: 1,
         left: -1,
         files_before: 0,
     });
-    assert_eq!(consumer_groups(&offsets)[0].state, ConsumerState::Warned);
+    assert_eq!(
+        consumer_groups_under_plans(&offsets, &[])[0].state,
+        ConsumerState::Warned
+    );
 }

@@ -501,6 +501,15 @@ pub(crate) mod results_consumer_offsets {
     }
 }
 
+pub(crate) mod results_groups {
+    use crate::contents::consumer_offsets::ConsumerOffsets;
+    use crate::view_model::results::groups::{ConsumerGroup, consumer_groups_under_plans};
+
+    pub fn consumer_groups(offsets: &ConsumerOffsets) -> Vec<ConsumerGroup<'_>> {
+        consumer_groups_under_plans(offsets, &[])
+    }
+}
+
 pub(crate) mod results_losses {
     pub use super::results::{
         describe_losses_in_unlisted_hours, describe_losses_in_unlisted_hours as other_times,
@@ -573,6 +582,16 @@ mod summary {
         pub fn conditions_beside_steps(&self) -> Vec<Sentence> {
             self.conditions.clone()
         }
+    }
+}
+
+pub(crate) mod summary_happened {
+    use crate::language::{Language, Sentence};
+    use crate::model::Outcome;
+    use crate::view_model::summary::happened::describe_work;
+
+    pub fn recovery_work(outcome: &Outcome, language: Language) -> Sentence {
+        describe_work(outcome, false, language)
     }
 }
 

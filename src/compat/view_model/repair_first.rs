@@ -3,7 +3,7 @@
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
 use crate::model::result::plan::{ExpectedPlanResult, Plan};
-use crate::view_model::results::plans::{best_repair, messages_saved};
+use crate::view_model::results::plans::{best_repair, messages_saved_by};
 
 /// Says why the best repair should be carried out before the broker is started. Returns `None` if
 /// no repair is advised.
@@ -31,4 +31,15 @@ pub fn explain_why_repair_first(plans: &[Plan], language: Language) -> Option<Se
 fn count_consumer_blockers(expect: &ExpectedPlanResult) -> u64 {
     let transactions = expect.effects.unwrap_or_default().transactions_stuck;
     expect.decoder_failures().saturating_add(transactions)
+}
+
+/// Returns how many user messages the best repair saves compared with starting the store unchanged,
+/// or `None` if it saves none.
+pub fn messages_saved(plans: &[Plan]) -> Option<u64> {
+    let as_it_is = plans.iter().find(|plan| plan.is_unrepaired())?;
+    Some(messages_saved_by(
+        &best_repair(plans)?.expect,
+        &as_it_is.expect,
+    ))
+    .filter(|saved| *saved > 0)
 }

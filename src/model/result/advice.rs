@@ -2,7 +2,7 @@
 //! from [`crate::Diagnosis`].
 
 use super::basis::{StatedPremise, Subject};
-use super::claim::{ClaimState, StatedClaim};
+use super::claim::StatedClaim;
 pub use crate::model::effect::AdvisedAction;
 use crate::model::effect::{Cure, Grade};
 use crate::model::finding::Finding;
@@ -65,14 +65,6 @@ pub struct StatedProblem {
 pub struct StatedLoss {
     pub as_it_is: Option<u64>,
     pub advised: Option<u64>,
-}
-
-impl Advice {
-    /// Returns true if the files contradict each other.
-    pub fn has_broken_claim(&self) -> bool {
-        let mut claims = self.claims.iter();
-        claims.any(|claim| claim.state == ClaimState::Broken)
-    }
 }
 
 impl AdvisedAction {

@@ -83,12 +83,6 @@ impl CheckReport {
             .count()
     }
 
-    /// Returns the number of errors and warnings that affect a step of the startup.
-    pub fn startup_affecting_problem_count(&self) -> usize {
-        let is_met = |finding: &&Finding| finding.severity < Severity::Info && finding.decisive;
-        self.findings.iter().filter(is_met).count()
-    }
-
     /// Serializes the result as one line of JSON.
     pub fn to_json(&self) -> String {
         serde_json::to_string(self).unwrap_or_default()

@@ -164,12 +164,8 @@ impl ConsumerGroup<'_> {
     }
 }
 
-/// Returns the groups, the most urgent first.
-pub fn consumer_groups(offsets: &ConsumerOffsets) -> Vec<ConsumerGroup<'_>> {
-    consumer_groups_under_plans(offsets, &[])
-}
-
-/// Like [`consumer_groups`], with what each group misses as it is and under the first of `plans`.
+/// Returns the groups, the most urgent first, with what each misses as it is and under the first of
+/// `plans`.
 pub fn consumer_groups_under_plans<'o>(
     offsets: &'o ConsumerOffsets,
     plans: &[Plan],
@@ -255,3 +251,6 @@ pub fn remedy(finding: &Finding, language: Language) -> Option<Sentence> {
             .then(otherwise.unwrap_or_default()),
     )
 }
+
+#[doc(hidden)]
+pub use crate::compat::view_model::results_groups::*;

@@ -306,18 +306,7 @@ pub fn best_repair(plans: &[Plan]) -> Option<&Plan> {
         .filter(|best| !best.is_unrepaired())
 }
 
-/// Returns how many user messages the best repair saves compared with starting the store unchanged,
-/// or `None` if it saves none.
-pub fn messages_saved(plans: &[Plan]) -> Option<u64> {
-    let as_it_is = plans.iter().find(|plan| plan.is_unrepaired())?;
-    Some(messages_saved_by(
-        &best_repair(plans)?.expect,
-        &as_it_is.expect,
-    ))
-    .filter(|saved| *saved > 0)
-}
-
-fn messages_saved_by(repair: &ExpectedPlanResult, as_it_is: &ExpectedPlanResult) -> u64 {
+pub(crate) fn messages_saved_by(repair: &ExpectedPlanResult, as_it_is: &ExpectedPlanResult) -> u64 {
     let lost = |expect: &ExpectedPlanResult| expect.user_lost().unwrap_or(0);
     lost(as_it_is).saturating_sub(lost(repair))
 }

@@ -53,11 +53,11 @@ fn shutdown(outcome: &Outcome, language: Language) -> Option<Sentence> {
 }
 
 /// Returns what recovery will scan, truncate and rebuild.
-pub fn recovery_work(outcome: &Outcome, language: Language) -> Sentence {
-    describe_work(outcome, false, language)
-}
-
-fn describe_work(outcome: &Outcome, follows_repair: bool, language: Language) -> Sentence {
+pub(crate) fn describe_work(
+    outcome: &Outcome,
+    follows_repair: bool,
+    language: Language,
+) -> Sentence {
     if !outcome.end.is_loaded() {
         let key = match follows_repair {
             true => keys::HAPPENED_UNFINISHED_UNREPAIRED,
@@ -147,3 +147,6 @@ fn partition_log_end(outcome: &Outcome, language: Language) -> Option<String> {
     let facts = facts! { name = &partition.name, offset = log_end };
     Some(language.plain(key, &facts))
 }
+
+#[doc(hidden)]
+pub use crate::compat::view_model::summary_happened::*;
