@@ -5,7 +5,7 @@ use super::first_page::{
     names_label, redaction_notice, write_author_notes, write_problems, write_recommendation,
 };
 use super::picture::{WIDTH, svg_file};
-use super::saved_picture::key_line;
+use super::saved_picture::key_lines;
 use super::{Format, ReportOptions, html, markdown};
 use crate::collections::{Order, SortedSet};
 use crate::contents::node_report::{NodeStep, Translations};
@@ -111,11 +111,7 @@ fn saved_picture(words: &ClusterWords<'_>, options: &ReportOptions) -> String {
         ("name", summary.headline.to_string()),
         ("count", about.join(" · ")),
     ];
-    heading.extend(
-        (1..)
-            .zip(&summary.causes)
-            .map(|(number, cause)| key_line(number, cause, language)),
-    );
+    heading.extend(key_lines(&summary.causes, language));
     svg_file(
         &diagram::replicas::draw(comparison, language, WIDTH),
         &heading,

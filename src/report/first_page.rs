@@ -16,7 +16,7 @@ use crate::model::result::outcome::EndKind;
 use crate::model::versions::release::VersionSource;
 use crate::view_model::Tone;
 use crate::view_model::results::{losses, reconcile, startup_time};
-use crate::view_model::summary::{DescribedStep, Summary, edited_notice};
+use crate::view_model::summary::{CostLabels, DescribedStep, Summary, edited_notice};
 
 /// The first page shows at most this many warnings and topics. The appendix has the rest.
 const MAX_WARNINGS: usize = 6;
@@ -77,25 +77,16 @@ pub(super) fn write_first_page(
 /// startup costs apart from them.
 pub(super) fn write_problems(summary: &Summary, document: &mut Document) {
     let language = document.language;
-    let separator = language.text(keys::HAPPENED_COMMA);
-    let cell = |harms: &[String]| Sentence::plain(&harms.join(separator));
-    let rows = (1..).zip(&summary.causes).map(|(number, cause)| {
-        let costs = &cause.costs;
-        [
-            count_cell(number),
-            cause.sentence.clone(),
-            cell(&costs.as_it_is),
-            cell(&costs.after_steps),
-        ]
-    });
+    let row = |number, cause, costs: &CostLabels| {
+        let [now, after] = costs.joined(language).map(|cost| Sentence::plain(&cost));
+        [number, cause, now, after]
+    };
+    let rows = (1..).zip(&summary.causes);
+    let rows = rows.map(|(n, cause)| row(count_cell(n), cause.sentence.clone(), &cause.costs));
     let others = summary.other_costs.iter();
     let others = others.filter(|_| !summary.causes.is_empty()).map(|costs| {
-        [
-            Sentence::default(),
-            Sentence::plain(language.text(keys::RESULT_OTHER_COSTS)),
-            cell(&costs.as_it_is),
-            cell(&costs.after_steps),
-        ]
+        let label = Sentence::plain(language.text(keys::RESULT_OTHER_COSTS));
+        row(Sentence::default(), label, costs)
     });
     let columns = [
         ColumnKey::Number(keys::REPORT_PROBLEM_NUMBER),

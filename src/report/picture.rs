@@ -109,8 +109,9 @@ pub(super) fn svg_file(diagram: &Diagram, heading: &[(&str, String)]) -> String 
     let mut top = MARGIN;
     let mut lines = String::new();
     for (class, text) in heading {
-        // The first lines are bold, and so wider than the estimate.
-        for line in wrap(text, diagram.width / 1.15) {
+        // Bold text is wider than the estimate.
+        let is_bold = ["title", "name"].contains(class);
+        for line in wrap(text, diagram.width / if is_bold { 1.15 } else { 1.0 }) {
             let (y, line) = (top + 12.0, escape_html(&line));
             lines += &format!("<text x=\"{MARGIN}\" y=\"{y}\" class=\"{class}\">{line}</text>\n");
             top += HEADING_LINE;

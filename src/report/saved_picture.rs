@@ -159,25 +159,21 @@ pub(super) fn heading_lines(
         ("name", headline.to_string()),
         ("count", language.plain(keys::PICTURE_ABOUT, &facts)),
     ];
-    let causes = summary.causes.iter().take(summary.pins.len());
-    let key = (1..)
-        .zip(causes)
-        .map(|(number, cause)| key_line(number, cause, language));
+    let pinned = summary.causes.get(..summary.pins.len());
+    let key = key_lines(pinned.unwrap_or(&summary.causes), language);
     edited.into_iter().chain(lines).chain(key).collect()
 }
 
-/// Returns the line that explains a pin, with both costs of its problem.
-pub(super) fn key_line(
-    number: usize,
-    cause: &ListedCause,
-    language: Language,
-) -> (&'static str, String) {
-    let joined = |harms: &[String]| harms.join(language.text(keys::HAPPENED_COMMA));
-    let facts = facts! {
-        n = number,
-        cause = cause.short(language).to_string(),
-        cost = joined(&cause.costs.as_it_is),
-        after = joined(&cause.costs.after_steps),
-    };
-    ("key", language.plain(keys::PICTURE_KEY, &facts))
+/// Returns the lines that explain the pins: each problem, and below it both its costs.
+pub(super) fn key_lines(causes: &[ListedCause], language: Language) -> Vec<(&'static str, String)> {
+    let lines = (1usize..).zip(causes).flat_map(|(number, cause)| {
+        let [cost, after] = cause.costs.joined(language);
+        let cause = cause.short(language).to_string();
+        let facts = facts! { n = number, cause = cause, cost = cost, after = after };
+        [
+            ("key", language.plain(keys::PICTURE_KEY, &facts)),
+            ("count", language.plain(keys::PICTURE_COSTS, &facts)),
+        ]
+    });
+    lines.collect()
 }

@@ -3,7 +3,7 @@
 use super::SummaryContext;
 use crate::advice::{Consequence, Problem};
 use crate::facts;
-use crate::language::{FindingText, keys};
+use crate::language::{FindingText, Language, keys};
 use crate::model::harm::Harm;
 use crate::model::result::outcome::EndKind;
 use crate::view_model::Tone;
@@ -20,6 +20,15 @@ pub struct CostLabels {
     /// `Lost` if starting as it is loses messages or stops a service, `Unread` if absent files
     /// decide that, and otherwise `Warn`.
     pub tone: Tone,
+}
+
+impl CostLabels {
+    /// Returns both costs, each with all its harms on one line.
+    #[doc(hidden)]
+    pub fn joined(&self, language: Language) -> [String; 2] {
+        let comma = language.text(keys::HAPPENED_COMMA);
+        [&self.as_it_is, &self.after_steps].map(|harms| harms.join(comma))
+    }
 }
 
 pub(super) fn cost_labels(context: &SummaryContext<'_>, problems: &[&Problem]) -> CostLabels {

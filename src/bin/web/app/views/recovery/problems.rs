@@ -107,21 +107,23 @@ pub fn pin_class(tone: Tone) -> String {
 /// open problem has more than its worst harm.
 fn render_costs(props: &ProblemsProps, costs: &CostLabels, is_open: bool) -> Html {
     let text = |key| props.language.text(key);
-    let joined = |harms: &[String]| match harms {
-        [worst, ..] if !is_open => worst.clone(),
-        _ => harms.join(text(keys::HAPPENED_COMMA)),
+    let [now, after] = if is_open {
+        costs.joined(props.language)
+    } else {
+        [&costs.as_it_is, &costs.after_steps]
+            .map(|harms| harms.first().cloned().unwrap_or_default())
     };
     let is_known = costs.tone != Tone::Unread;
     html! {
         <dl class="costs">
             <div>
                 <dt>{ text(if props.is_past { keys::RESULT_THEN } else { keys::RESULT_NOW }) }</dt>
-                <dd class={format!("as-is cost-{}", costs.tone.id())}>{ joined(&costs.as_it_is) }</dd>
+                <dd class={format!("as-is cost-{}", costs.tone.id())}>{ now }</dd>
             </div>
             if is_known && (costs.tone != Tone::Plain || costs.after_steps != costs.as_it_is) {
                 <div>
                     <dt>{ text(keys::RESULT_AFTER_STEPS) }</dt>
-                    <dd class="after">{ joined(&costs.after_steps) }</dd>
+                    <dd class="after">{ after }</dd>
                 </div>
             }
         </dl>
