@@ -52,14 +52,21 @@ pub(super) fn describe_cause(context: &SummaryContext<'_>, problem: &Problem) ->
         CauseKind::WrongFile => text(keys::CAUSE_REPAIRED_FILE),
         CauseKind::SideEffect => text(keys::CAUSE_SIDE_EFFECT),
     };
-    with_file(context, sentence, problem).then(files_like_rejected(context, problem))
+    let sentence = with_file(context, sentence, problem);
+    let others = files_like_rejected(context, &sentence, problem);
+    sentence.then(others)
 }
 
 /// Names the files that are repaired like the one at which the startup fails.
-fn files_like_rejected(context: &SummaryContext<'_>, problem: &Problem) -> Sentence {
+fn files_like_rejected(
+    context: &SummaryContext<'_>,
+    cause: &Sentence,
+    problem: &Problem,
+) -> Sentence {
     let mut files = problem.places.iter().map(|place| place.file.as_str());
     let rejected = files.next();
-    let names = list_names(files.filter(|it| Some(*it) != rejected), context.language);
+    let others = files.filter(|file| Some(*file) != rejected && !mentions(cause, file));
+    let names = list_names(others, context.language);
     if problem.cause.kind != CauseKind::Failure || names.is_empty() {
         return Sentence::default();
     }

@@ -29,6 +29,14 @@ impl CostLabels {
         let comma = language.text(keys::HAPPENED_COMMA);
         [&self.as_it_is, &self.after_steps].map(|harms| harms.join(comma))
     }
+
+    /// Returns true if nothing of the cost is left after the repair. A node's summary file stores
+    /// only these labels, so they have to say it.
+    pub(super) fn is_avoided(&self, language: Language) -> bool {
+        let is_after = |key| self.after_steps == [language.text(key)];
+        is_after(keys::HARM_AVOIDED)
+            || is_after(keys::HARM_NONE) && self.as_it_is != self.after_steps
+    }
 }
 
 pub(super) fn cost_labels(context: &SummaryContext<'_>, problems: &[&Problem]) -> CostLabels {

@@ -16,6 +16,7 @@ use crate::model::finding::FindingRole;
 use crate::model::harm::Harm;
 use crate::model::replay::lane::is_internal_topic;
 use crate::model::result::problem::{CauseKind, Cost, Problem, Remedy, total_costs};
+use crate::store::StorePath;
 use crate::view_model::diagram::pin::Pin;
 use crate::view_model::results::losses::topic_label;
 use std::cmp::Reverse;
@@ -227,14 +228,22 @@ fn describe_causes(context: &SummaryContext<'_>, problems: &[&Problem]) -> Sente
     }
     let cause = describe_cause(context, first);
     let others = same_applies_to(&cause, names.skip(1), context.language);
-    // Findings about one file, such as those of its producers, have no name to tell them apart.
+    if !others.is_empty() {
+        return cause.then(others);
+    }
+    // Findings with one subject are told apart by their files, or else only counted.
     let findings = problems.iter().flat_map(|problem| &problem.findings);
     let alike = findings.filter(|it| it.id == first.id() && it.is_serious() && !it.is_item());
-    match alike
-        .filter(|it| !it.is_after_repair())
-        .count()
-        .saturating_sub(1)
-    {
+    let alike = alike.filter(|it| !it.is_after_repair()).skip(1);
+    let own_file = first.places.first().map(|place| &place.file);
+    let files = alike
+        .clone()
+        .filter_map(|it| Some(&it.place.as_ref()?.file));
+    let files = files
+        .filter(|file| Some(*file) != own_file)
+        .map(StorePath::as_str);
+    let others = same_applies_to(&cause, files, context.language);
+    match alike.count() {
         n @ 1.. if others.is_empty() => {
             cause.then(context.sentence(keys::CAUSE_MORE_ALIKE, &facts! { n = n }))
         }
