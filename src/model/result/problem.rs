@@ -526,6 +526,7 @@ impl Remedy {
             finding.has_cure(Cure::AfterStartup)
                 || finding.has_cure(Cure::Resend)
                 || finding.is(FindingRole::PassedMessages)
+                || finding.is(FindingRole::EarlierTruncation)
         };
         self.finding().is_some_and(is_later)
     }

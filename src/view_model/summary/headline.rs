@@ -1,10 +1,12 @@
 //! Words the first line of a summary, and gives it a colour.
 
-use super::SummaryContext;
+use super::{SummaryContext, join_sentences};
 use crate::advice::{AdvisedStep, AllClear, Headline, Ledger, Objection, RepairEffect, WaitReason};
+use crate::collections::SortedSet;
 use crate::facts;
 use crate::language::{FindingText, Sentence, keys};
 use crate::model::Finding;
+use crate::model::finding::FindingRole;
 use crate::model::harm::Harm;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::losses::LossCount;
@@ -19,7 +21,7 @@ pub(super) fn headline(context: &SummaryContext<'_>) -> (Tone, Sentence) {
     if repairs_before_start(context) && !leads_with_repair(context) {
         headline = headline.then(context.text(keys::SUMMARY_REPAIR_FIRST));
     }
-    (tone, headline)
+    (tone, headline.then(earlier_loss(context)))
 }
 
 /// Returns the words with which `headline` gives the action, unless a finding words it differently.
@@ -87,7 +89,12 @@ fn action_and_reason(context: &SummaryContext<'_>) -> (Tone, Sentence) {
             let next = Some(context.losses.lost_user_messages()).filter(|n| *n > 0 && *n != intact);
             let next = next.map(|n| context.count_sentence(keys::SUMMARY_COPY_NOW_NEXT, n));
             let headline = context.count_sentence(keys::SUMMARY_COPY_NOW, intact);
-            (Tone::Lost, headline.then(next.unwrap_or_default()))
+            let saved = Some(context.diagnosis.saved_messages()).filter(|n| *n > 0);
+            let saved = saved.map(|n| context.count_sentence(keys::SUMMARY_SAVES, n));
+            (
+                Tone::Lost,
+                next.into_iter().chain(saved).fold(headline, Sentence::then),
+            )
         }
         Headline::StartAfterTruncation => (
             Tone::Warn,
@@ -204,13 +211,31 @@ pub(super) fn is_only_unsimulated(context: &SummaryContext<'_>) -> bool {
         && causes.all(|cause| cause.findings.iter().any(|finding| finding.limits))
 }
 
-/// Names a harm that no count of lost messages includes.
-fn further_harm(context: &SummaryContext<'_>) -> Sentence {
+/// Names the harms that no count of lost messages includes, if their findings are `wanted`.
+fn further_harms(context: &SummaryContext<'_>, wanted: fn(&Finding) -> bool) -> Sentence {
     let problems = context.diagnosis.problems().iter();
     let problems = problems.filter(|it| it.is_cause());
-    let mut findings = problems.flat_map(|problem| &problem.findings);
-    let text = findings.find_map(|it| context.finding_text(FindingText::AlsoHeadline, it));
-    text.unwrap_or_default()
+    let findings = problems.flat_map(|problem| &problem.findings);
+    let mut kinds = SortedSet::new();
+    let firsts = findings.filter(|finding| wanted(finding) && kinds.insert(&finding.id));
+    let texts = firsts.filter_map(|it| context.finding_text(FindingText::AlsoHeadline, it));
+    join_sentences(texts).unwrap_or_default()
+}
+
+/// Says what an earlier startup has lost, beside a headline that is about something else.
+pub(super) fn earlier_loss(context: &SummaryContext<'_>) -> Sentence {
+    match context.diagnosis.headline() {
+        Headline::StartAfterTruncation | Headline::CopyNow(_) => Sentence::default(),
+        _ => further_harms(context, |finding| {
+            finding.is(FindingRole::EarlierTruncation)
+        }),
+    }
+}
+
+fn further_harm(context: &SummaryContext<'_>) -> Sentence {
+    further_harms(context, |finding| {
+        !finding.is(FindingRole::EarlierTruncation)
+    })
 }
 
 fn all_clear_headline(context: &SummaryContext<'_>, _proof: &AllClear) -> (Tone, Sentence) {
@@ -323,7 +348,11 @@ fn attention_headline(context: &SummaryContext<'_>, problem: &Problem) -> Senten
             Some(finding) => context.language.brief_finding(&kinds, finding),
             None => super::cause::describe_cause(context, problem),
         };
-        context.text(keys::SUMMARY_START_NOTE).then(reason)
+        let order = match starts_first(context) {
+            true => keys::SUMMARY_START_NOTE,
+            false => keys::SUMMARY_STEPS_THEN_START_NOTE,
+        };
+        context.text(order).then(reason)
     })
 }
 

@@ -2,6 +2,7 @@
 //! one sentence each.
 
 use super::cause::describe_cause;
+use super::headline::earlier_loss;
 use super::steps::describe_steps;
 use super::{Diagnosed, Invocation, SummaryContext, basis};
 use crate::advice::{AdvisedStep, Consequence, Headline, Objection, Problem, StepKind};
@@ -32,7 +33,7 @@ impl Diagnosed<'_> {
         let harms = harm_clauses(context);
         Incident {
             cause: cause(context),
-            harm: harm(context, &harms),
+            harm: harm(context, &harms).then(earlier_loss_beside_cause(context)),
             remedy: remedy(context),
             assumptions: basis::assumptions(context),
             worst_harm: harms.into_iter().next().map(|(_, clause)| clause),
@@ -107,6 +108,15 @@ fn cause(context: &SummaryContext<'_>) -> Sentence {
             context.sentence(keys::INCIDENT_CAUSE_NO_LOG, &facts)
         }
         None => context.sentence(keys::INCIDENT_CAUSE_NONE, &facts),
+    }
+}
+
+/// Says what an earlier startup has lost, unless that is the cause with which the report opens.
+fn earlier_loss_beside_cause(context: &SummaryContext<'_>) -> Sentence {
+    let first = context.diagnosis.problems().first();
+    match first.and_then(|it| it.finding_with_role(FindingRole::EarlierTruncation)) {
+        Some(_) => Sentence::default(),
+        None => earlier_loss(context),
     }
 }
 

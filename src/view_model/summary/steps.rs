@@ -124,7 +124,11 @@ impl StepWords<'_> {
             [Remedy::Offer { plan, .. }, ..] => self.offer(*plan),
             [Remedy::Export, ..] => {
                 let options = ["--lost", "-o lost.jsonl"];
+                let mut questions = context.diagnosis.questions().iter();
+                let is_reserve = questions.any(|it| it.assumption == Assumption::StaysStopped);
+                let purpose = is_reserve.then(|| context.text(keys::FIX_EXPORT_RESERVE));
                 self.run(keys::FIX_EXPORT, facts! {}, "export", &options)
+                    .with_reason(purpose.unwrap_or_default())
             }
             [Remedy::ListLosses, ..] => self.list_of_losses(),
         };
