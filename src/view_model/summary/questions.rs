@@ -17,10 +17,16 @@ use crate::model::result::problem::Remedy;
 pub(super) fn describe_questions(context: &SummaryContext<'_>) -> Vec<OpenQuestion> {
     let steps = context.diagnosis.steps().iter();
     let mut questions = Vec::from_iter(steps.filter_map(|step| question_of_step(context, step)));
-    // A step with a question of its own restores nothing, so it needs no copy.
+    // A step's own question also says what to do without a copy.
     let needs_copy = questions.is_empty();
     let premises = context.diagnosis.questions().iter();
-    let premises = premises.filter(|it| needs_copy || it.assumption != Assumption::HasCopy);
+    let premises = premises.filter(|it| {
+        needs_copy
+            || !matches!(
+                it.assumption,
+                Assumption::HasCopy | Assumption::HasNeededCopy
+            )
+    });
     questions.extend(premises.map(|question| describe_question(context, question)));
     questions
 }
