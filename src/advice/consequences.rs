@@ -4,6 +4,7 @@
 use super::{AdvisedStep, Assumption, Diagnosis, Headline, Ledger, Problem, WaitReason};
 use crate::collections::{SortedMap, SortedSet};
 use crate::model::effect::{ClaimSubject, Cure, Effect, When};
+use crate::model::finding::FindingRole;
 use crate::model::harm::{Harm, HarmClass};
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::outcome::EndKind;
@@ -282,10 +283,21 @@ impl Diagnosis {
             cost.is_some_and(|cost| effect.cure != Cure::Restore || !cost.harms.is_empty())
                 && (effect.when, effect.harm) == (When::NextStartup, Harm::LostMessages)
         };
-        let worst = problems
-            .iter()
-            .flat_map(|problem| &problem.findings)
+        // The other controllers give a node its truncated metadata again.
+        let is_refetched = |finding: &Finding| {
+            finding.is(FindingRole::TruncatedMetadata)
+                && cost.is_some_and(|cost| {
+                    cost.destroyed.is_empty() && cost.of(Harm::LostMetadata) == 0
+                })
+                && problems.iter().all(|problem| problem.remedies.is_empty())
+        };
+        let findings = problems.iter().flat_map(|problem| &problem.findings);
+        if findings.clone().any(is_refetched) {
+            harms.entry(Harm::RefetchInternal).or_insert(None);
+        }
+        let worst = findings
             .filter(|finding| finding.is_serious() && !finding.is_after_repair())
+            .filter(|finding| !is_refetched(finding))
             .filter_map(Finding::effect)
             .filter(|effect| !is_counted(effect) && effect.harm != Harm::Nothing)
             .map(|effect| effect.harm)

@@ -103,11 +103,14 @@ fn cost_labels(words: &ClusterWords<'_>, problem: &ClusterProblem<'_>) -> CostLa
         _ => (count(problem.lost.as_it_is), count(problem.lost.advised)),
     };
     // The steps for the other problems follow only once the obstacles are removed.
-    let has_no_step = words.diagnosis.is_refused() && problem.need() != Need::Obstacle;
+    let is_open = match problem.need() {
+        Need::Obstacle => after_steps == count(None),
+        _ => words.diagnosis.is_refused(),
+    };
     CostLabels {
         as_it_is,
-        after_steps: if has_no_step {
-            text(keys::HARM_UNKNOWN)
+        after_steps: if is_open {
+            text(keys::CLUSTER_COST_COMPARE_AGAIN)
         } else {
             after_steps
         },
