@@ -9,12 +9,14 @@
 //! | `damage` | the words for damage |
 //! | `partition_log` | one partition as painted ranges |
 //! | [`pin`] | where each problem is |
+//! | `chips` | the problems that have no place in a picture |
 //! | [`tracks`] | a log and what depends on it, at any step and zoom |
 //! | [`replicas`] | the logs of several nodes on a shared axis |
 //! | [`paint`] | colours and patterns |
 //! | [`svg`] | the element tree |
 
 mod axis;
+mod chips;
 pub(super) mod damage;
 pub mod data;
 mod log_row;

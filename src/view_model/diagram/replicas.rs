@@ -1,6 +1,7 @@
 //! Draws the copies of each log on the nodes of a cluster, from just before they differ.
 
 use super::Diagram;
+use super::chips::Chips;
 use super::log_row::{PaintedRange, RowGeometry, paint_over, row_name};
 use super::paint::Paint;
 use super::pin::{RADIUS, numbered_disc};
@@ -24,6 +25,8 @@ use std::collections::BTreeSet;
 
 /// The table beside the picture has the other logs.
 const MAX_LOGS: usize = 3;
+/// A chip names this many nodes or logs, and counts the rest.
+const MAX_NAMES: usize = 3;
 const LINE: f64 = 20.0;
 const BAR_HEIGHT: f64 = 18.0;
 /// The width of the column with the numbers of missing messages.
@@ -100,7 +103,7 @@ fn draw_logs(
         .filter_map(|log| picture.draw_log(log))
         .collect();
     if let n @ 1.. = differing.saturating_sub(MAX_LOGS) {
-        let risk = describe_risk(logs, language).filter(|_| state != StoreState::Repaired);
+        let risk = picture.describe_risk(logs);
         let facts = facts! { n = n, risk = risk.unwrap_or_default() };
         let more = match state {
             StoreState::Repaired => language.plain(keys::CLUSTER_PICTURE_MORE_REPAIRED, &facts),
@@ -113,6 +116,7 @@ fn draw_logs(
             more,
         ));
     }
+    elements.extend(picture.draw_unpinned());
     Diagram {
         width,
         height: picture.y,
@@ -143,20 +147,6 @@ fn is_affected(log: &ComparedLog) -> bool {
         || !log.repair.holes.is_empty()
 }
 
-/// Counts the user messages that the repair saves in `logs`, so that the picture adds up to the
-/// headline.
-fn describe_risk<'l>(
-    logs: impl IntoIterator<Item = &'l ComparedLog>,
-    language: Language,
-) -> Option<String> {
-    let repairs = logs.into_iter().map(|log| &log.repair);
-    let n = repairs
-        .filter(|repair| !repair.is_internal && repair.refusal.is_none())
-        .flat_map(|repair| [repair.at_risk.unwrap_or(0), repair.forked])
-        .fold(0, u64::saturating_add);
-    (n > 0).then(|| language.plain(keys::CLUSTER_PICTURE_AT_RISK, &facts! { n = n }))
-}
-
 struct Picture<'p> {
     diagnosis: &'p ClusterDiagnosis<'p>,
     state: StoreState,
@@ -172,6 +162,103 @@ impl Picture<'_> {
         let band = VerticalExtent { y: self.y, height };
         self.y += height + gap;
         band
+    }
+
+    fn names_width(&self) -> f64 {
+        (self.width / 4.0).min(160.0)
+    }
+
+    /// Counts the user messages of `logs` that only the repair saves, and those that no node has,
+    /// so that the picture adds up to the headline.
+    fn describe_risk<'l>(&self, logs: impl IntoIterator<Item = &'l ComparedLog>) -> Option<String> {
+        let has_partitions = self.diagnosis.comparison.has_partitions;
+        let (mut at_risk, mut nowhere) = (0u64, 0u64);
+        for repair in logs.into_iter().map(|log| &log.repair) {
+            if repair.is_internal || repair.refusal.is_some() {
+                continue;
+            }
+            if self.state != StoreState::Repaired {
+                let counts = [
+                    repair.at_risk.unwrap_or(0),
+                    repair.forked,
+                    repair.after_hole,
+                ];
+                at_risk = counts.into_iter().fold(at_risk, u64::saturating_add);
+            }
+            // The offsets of a commit log count bytes.
+            let holes = repair.holes.iter().filter(|_| has_partitions);
+            let counts = holes.map(|hole| hole.end.abs_diff(hole.start));
+            nowhere = counts
+                .chain([repair.lost_tail])
+                .fold(nowhere, u64::saturating_add);
+        }
+        let parts = [
+            (keys::CLUSTER_PICTURE_AT_RISK, at_risk),
+            (keys::CLUSTER_PICTURE_NOWHERE, nowhere),
+        ];
+        let parts = parts.into_iter().filter(|(_, n)| *n > 0);
+        let parts =
+            Vec::from_iter(parts.map(|(key, n)| self.language.plain(key, &facts! { n = n })));
+        (!parts.is_empty()).then(|| parts.join(self.language.text(keys::HAPPENED_COMMA)))
+    }
+
+    /// Names the problems that no drawn log shows, such as those of a node's other files.
+    fn draw_unpinned(&mut self) -> Vec<Element> {
+        let problems = (1..).zip(&self.diagnosis.problems);
+        let unpinned = problems.filter(|(number, _)| !self.pinned.contains(number));
+        let unpinned = unpinned.map(|(number, it)| (number, self.tone_of(it), self.label_of(it)));
+        let unpinned: Vec<_> = unpinned.collect();
+        if unpinned.is_empty() || self.state == StoreState::Repaired {
+            return Vec::new();
+        }
+        let labels = unpinned.iter().map(|(_, tone, label)| (*tone, &**label));
+        let extent = (self.names_width(), self.width);
+        let mut chips = Chips::new(labels, extent, self.y, self.language);
+        self.y = chips.bottom;
+        let pins = unpinned.iter().zip(chips.centres);
+        let pins = pins.map(|((number, tone, _), centre)| numbered_disc(*number, *tone, centre));
+        chips.elements.extend(pins);
+        chips.elements
+    }
+
+    /// Says where a problem is. That of one node also has its cost, which no log shows.
+    fn label_of(&self, problem: &ClusterProblem<'_>) -> String {
+        let (language, all) = (self.language, &self.diagnosis.comparison.nodes);
+        let nodes = problem.nodes.iter().filter_map(|node| all.get(*node));
+        let names: Vec<_> = match problem.logs.as_slice() {
+            [] => nodes.map(|node| &*node.name).collect(),
+            logs => logs.iter().map(|log| &*log.name).collect(),
+        };
+        let place = match names.split_at_checked(MAX_NAMES) {
+            Some((first, rest @ [_, ..])) => {
+                let facts = facts! { names = first.join(", "), n = rest.len() };
+                language.plain(keys::REPLICAS_MORE_LOGS, &facts)
+            }
+            _ => names.join(", "),
+        };
+        match problem.cause {
+            ClusterCause::Own(own)
+                if let Some(labels) = own.labels.get(language.tag())
+                    && let Some(cost) = labels.as_it_is.first() =>
+            {
+                language.plain(
+                    keys::CLUSTER_OWN,
+                    &facts! { nodes = place, problem = cost.clone() },
+                )
+            }
+            ClusterCause::Absent => language.text(keys::CLUSTER_PICTURE_ABSENT).to_owned(),
+            _ if names.is_empty() => language.text(keys::CLUSTER_PICTURE_ALL_NODES).to_owned(),
+            _ => place,
+        }
+    }
+
+    fn tone_of(&self, problem: &ClusterProblem<'_>) -> Tone {
+        let is_cured = self.state == StoreState::Repaired && problem.lost.advised <= Some(0);
+        match (is_cured, problem.is_serious()) {
+            (true, _) => Tone::Trusted,
+            (false, true) => Tone::Lost,
+            (false, false) => Tone::Warn,
+        }
     }
 
     fn draw_log(&mut self, log: &ComparedLog) -> Option<Element> {
@@ -197,7 +284,7 @@ impl Picture<'_> {
                     .saturating_sub_unsigned(end.abs_diff(first).div_ceil(2))
                     .max(start)
             });
-        let left = (self.width / 4.0).min(160.0);
+        let left = self.names_width();
         let scale = Scale::new(from, end, self.width - left - COUNT_WIDTH);
         let band = self.next_band(LINE, 0.0);
         let ellipsis = if from > start { "… " } else { "" };
@@ -294,12 +381,7 @@ impl Picture<'_> {
             text("tick", left, baseline, first),
             text_ending_at("tick", left + width, baseline, last),
         ];
-        if self.state == StoreState::Repaired && log.repair.refusal.is_none() {
-            return elements;
-        }
-        if let Some(risk) =
-            describe_risk([log], self.language).filter(|risk| text_width(risk) < room)
-        {
+        if let Some(risk) = self.describe_risk([log]).filter(|it| text_width(it) < room) {
             elements.push(text(
                 "count",
                 left + (width - text_width(&risk)) / 2.0,
@@ -307,7 +389,8 @@ impl Picture<'_> {
                 risk,
             ));
         }
-        if !log.metadata && log.nodes.iter().any(|copy| copy.missing > 0) {
+        let is_repaired = self.state == StoreState::Repaired && log.repair.refusal.is_none();
+        if !is_repaired && !log.metadata && log.nodes.iter().any(|copy| copy.missing > 0) {
             let label = self.language.text(keys::CLUSTER_PICTURE_LACKS);
             elements.push(text_ending_at("count", self.width, baseline, label));
         }
@@ -378,16 +461,9 @@ impl Picture<'_> {
                 places.find(|x| taken.iter().all(|other| (x - other).abs() > 2.0 * RADIUS))
                 && self.pinned.insert(number)
             {
-                let tone = if self.state == StoreState::Repaired {
-                    Tone::Trusted
-                } else if problem.is_serious() {
-                    Tone::Lost
-                } else {
-                    Tone::Warn
-                };
                 pins.push(numbered_disc(
                     number,
-                    tone,
+                    self.tone_of(problem),
                     (x, row.band.y + BAR_HEIGHT / 2.0),
                 ));
                 taken.push(x);

@@ -1,6 +1,7 @@
 //! Finds where a picture shows each problem.
 
 use super::SummaryContext;
+use super::cost_labels::cost_labels;
 use crate::facts;
 use crate::language::keys;
 use crate::model::Scope;
@@ -34,7 +35,9 @@ pub(super) fn site_of(context: &SummaryContext<'_>, problem: &Problem) -> Site {
         Scope::Group { name } => {
             (context.language).plain(keys::TRACKS_GROUP, &facts! { name = name })
         }
-        _ => (label.unwrap_or(context.language.text(keys::TRACKS_ENTIRE_STORE))).to_owned(),
+        _ if let Some(name) = label => name.to_owned(),
+        // A problem without a place is known by its harm.
+        _ => (cost_labels(context, &[problem]).as_it_is.into_iter().next()).unwrap_or_default(),
     };
     Site {
         kind: kind_of(outcome, problem, place, log.as_deref()),

@@ -4,30 +4,29 @@
 use super::axis;
 use super::canvas::Canvas;
 use crate::collections::Order;
-use crate::language::keys;
 use crate::view_model::Tone;
 use crate::view_model::common::scale::Scale;
+use crate::view_model::diagram::chips::{self, Chips};
 use crate::view_model::diagram::damage::DESTROYED;
-use crate::view_model::diagram::log_row::{PaintedRange, RowGeometry, paint_over, row_name};
+use crate::view_model::diagram::log_row::{PaintedRange, RowGeometry, paint_over};
 use crate::view_model::diagram::partition_log::PartitionLog;
 use crate::view_model::diagram::pin::{Pin, RADIUS, Site, SiteKind};
 use crate::view_model::diagram::rows::{DiagramRow, INDENT};
-use crate::view_model::diagram::svg::{
-    VerticalExtent, group, path, rect, shorten_to_width, text, text_width,
-};
+use crate::view_model::diagram::svg::{path, text_width};
 
 /// The distance between the centres of two pins that touch.
 const PITCH: f64 = 2.0 * RADIUS + 2.0;
-const CHIP_HEIGHT: f64 = 24.0;
-const CHIP_GAP: f64 = 6.0;
 
 /// Returns the height that the pins and the row of other files are expected to take.
 pub(super) fn height(canvas: &Canvas<'_>) -> f64 {
-    let has_other = |(_, site): (_, &Site)| site.kind == SiteKind::Other;
-    let has_chips = canvas.pins.sites().any(has_other);
+    let lacks_place = |site: &Site| match &site.kind {
+        SiteKind::Row(name) => canvas.input.data.members().all(|it| it.name != *name),
+        kind => *kind == SiteKind::Other,
+    };
+    let has_chips = (canvas.pins.all.iter()).any(|pin| pin.sites.iter().all(lacks_place));
     let lines = [
         (!on_log(canvas).is_empty()).then_some(PITCH + 2.0),
-        has_chips.then_some(CHIP_HEIGHT + CHIP_GAP),
+        has_chips.then_some(chips::LINE_HEIGHT),
     ];
     lines.into_iter().flatten().sum()
 }
@@ -153,39 +152,20 @@ fn spread<'p>(pins: impl Iterator<Item = (f64, &'p Pin)>, right: f64) -> Vec<(f6
     placed
 }
 
-/// Draws the row of other files, with the problems that have no pin yet.
+/// Draws the row with the problems that have no pin yet.
 pub(super) fn draw_other_files(canvas: &mut Canvas<'_>) {
-    const PIN_WIDTH: f64 = PITCH + 6.0;
     let unplaced = (canvas.pins.all.iter()).filter(|pin| !canvas.has_placed(pin));
-    let chips = unplaced.filter_map(|pin| Some((pin, pin.sites.first()?.label.as_str())));
-    let chips: Vec<_> = chips.collect();
-    if chips.is_empty() {
+    let unplaced = unplaced.filter_map(|pin| Some((pin, pin.sites.first()?.label.as_str())));
+    let unplaced: Vec<_> = unplaced.collect();
+    if unplaced.is_empty() {
         return;
     }
-    canvas.y += CHIP_GAP;
-    let mut row = canvas.next_line(CHIP_HEIGHT);
-    let name = canvas.input.language.text(keys::TRACKS_OTHER_FILES);
-    canvas.add([row_name(name, row.left, row.band)]);
-    let mut x = row.left;
-    for (pin, label) in chips {
-        let label = shorten_to_width(label, canvas.options.width - row.left - PIN_WIDTH - 8.0);
-        let width = PIN_WIDTH + text_width(&label) + 6.0;
-        if x + width > canvas.options.width {
-            canvas.y += CHIP_GAP;
-            (row, x) = (canvas.next_line(CHIP_HEIGHT), row.left);
-        }
-        draw_chip(canvas, pin, (x, width), row.band);
-        canvas.add([text("", x + PIN_WIDTH, row.band.baseline(), label)]);
-        x += width + CHIP_GAP;
+    let labels = unplaced.iter().map(|(pin, label)| (pin.tone, *label));
+    let extent = (canvas.tracks.left, canvas.options.width);
+    let chips = Chips::new(labels, extent, canvas.y, canvas.input.language);
+    canvas.add(chips.elements);
+    canvas.y = chips.bottom;
+    for ((pin, _), centre) in unplaced.into_iter().zip(chips.centres) {
+        canvas.place_pin(pin, centre);
     }
-    canvas.y += 2.0;
-}
-
-fn draw_chip(canvas: &mut Canvas<'_>, pin: &Pin, extent: (f64, f64), band: VerticalExtent) {
-    canvas.add([group(
-        &format!("file-chip chip-{}", pin.tone.id()),
-        [rect("", extent, band).with_attribute("rx", 4)],
-    )]);
-    let centre = (extent.0 + RADIUS + 3.0, band.y.midpoint(band.bottom()));
-    canvas.place_pin(pin, centre);
 }
