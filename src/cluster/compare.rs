@@ -10,6 +10,7 @@ use super::survey::Survey;
 use super::wiped_quorum::{WipedQuorum, absent_majority};
 use super::{gone, unflushed};
 use crate::broker::RecoveryOptions;
+use crate::contents::node_report::NodeReport;
 use crate::contents::replicas::{ComparedLog, ComparedNode, ReplicaComparison, ReplicaFix};
 use crate::contents::rows::Explanation;
 use crate::model::{Fact, Progress};
@@ -121,7 +122,7 @@ pub(super) fn comparison_of(survey: &Survey) -> Result<ReplicaComparison, Explan
             unformatted: node.is_unformatted,
             has_empty_directory: node.has_empty_directory,
             interrupted: node.is_interrupted,
-            report: node.report.clone().unwrap_or_default(),
+            report: report_of(survey, index),
         });
     Ok(ReplicaComparison {
         has_partitions: survey.nodes.iter().any(|node| node.has_partitions),
@@ -142,6 +143,15 @@ pub(super) fn comparison_of(survey: &Survey) -> Result<ReplicaComparison, Explan
         resend_from_ms: unflushed::resend_from_ms(survey),
         identity: (survey.nodes.iter()).find_map(|node| Some(node.unique_id()?.0)),
     })
+}
+
+/// A follower's own analysis does not look for its newest message, which its logs show.
+fn report_of(survey: &Survey, node: usize) -> NodeReport {
+    let report = survey.nodes.get(node).and_then(|node| node.report.clone());
+    let mut report = report.unwrap_or_default();
+    report.last_write_ms =
+        (report.last_write_ms).or_else(|| unflushed::last_write_ms(survey, node));
+    report
 }
 
 /// No repair replaces a copy for a fork after which it agrees with the others again.

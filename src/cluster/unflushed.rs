@@ -1,4 +1,4 @@
-//! Finds the time from which acknowledged messages may be on no disk.
+//! Finds when the nodes last wrote, and from when acknowledged messages may be on no disk.
 
 use super::survey::{SharedLog, Survey};
 
@@ -21,6 +21,17 @@ pub(super) fn resend_from_ms(survey: &Survey) -> Option<i64> {
         _ => flushed_until,
     });
     starts.min()
+}
+
+/// Returns the time of the newest message on `node`.
+pub(super) fn last_write_ms(survey: &Survey, node: usize) -> Option<i64> {
+    let copies = survey.logs.iter().flat_map(|log| &log.copies);
+    let own = copies.filter(|copy| copy.node == node && !copy.log.is_internal);
+    let runs = own.flat_map(|copy| &copy.log.runs);
+    let times = runs
+        .filter(|run| !run.is_filler && run.messages > 0)
+        .map(|run| run.time_ms);
+    times.max().filter(|time| *time > 0)
 }
 
 /// Returns the time of the last message that any copy has.

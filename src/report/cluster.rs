@@ -1,6 +1,6 @@
 //! The report of a cluster: what happened, the picture of its logs, the problems and the steps.
 
-use super::document::{Block, Column, Document, MAX_ROWS};
+use super::document::{Block, Column, Document, MAX_ROWS, monospace};
 use super::first_page::{
     names_label, redaction_notice, write_author_notes, write_problems, write_recommendation,
 };
@@ -16,8 +16,8 @@ use crate::language::escape::escape_control_keeping_lines;
 use crate::language::{Language, Sentence, keys, numbers};
 use crate::view_model::cluster::advice::{self, with_commands_of, with_words};
 use crate::view_model::cluster::incident::ClusterIncident;
-use crate::view_model::cluster::words::{ClusterWords, invocation_for_copies};
-use crate::view_model::summary::DescribedStep;
+use crate::view_model::cluster::words::{ClusterWords, NODE_PLACEHOLDER, invocation_for_copies};
+use crate::view_model::summary::{Invocation, Summary};
 use crate::view_model::{compare, diagram};
 use serde_json::json;
 
@@ -27,7 +27,11 @@ pub fn cluster_report(mut comparison: ReplicaComparison, options: &ReportOptions
         redact(&mut comparison);
     }
     let (comparison, language) = (&comparison, options.language);
-    let invocation = &invocation_for_copies(comparison);
+    // The appendix explains the placeholders, so the steps need not.
+    let invocation = &Invocation {
+        is_archived: false,
+        ..invocation_for_copies(comparison)
+    };
     let blocks = || with_commands_of(invocation, comparison, language, |it| blocks(it, options));
     match options.format {
         Format::Html => html::render(&blocks(), options),
@@ -104,10 +108,11 @@ fn translations(key: &str) -> Translations {
 fn saved_picture(words: &ClusterWords<'_>, options: &ReportOptions) -> String {
     let (comparison, language) = (words.diagnosis.comparison, words.language);
     let summary = words.summary();
-    let about = metadata(comparison, options).into_iter();
+    let incident = ClusterIncident::new(words);
+    let about = metadata(comparison, &incident, options).into_iter();
     let about: Vec<_> = about.map(|(name, it)| format!("{name}: {it}")).collect();
     let mut heading = vec![
-        ("title", ClusterIncident::new(words).title),
+        ("title", incident.title),
         ("name", summary.headline.to_string()),
         ("count", about.join(" · ")),
     ];
@@ -121,7 +126,7 @@ fn saved_picture(words: &ClusterWords<'_>, options: &ReportOptions) -> String {
 fn blocks(words: &ClusterWords<'_>, options: &ReportOptions) -> Vec<Block> {
     let (comparison, language) = (words.diagnosis.comparison, words.language);
     let (summary, incident) = (words.summary(), ClusterIncident::new(words));
-    let metadata = Block::Metadata(metadata(comparison, options));
+    let metadata = Block::Metadata(metadata(comparison, &incident, options));
     let mut document = Document {
         language,
         blocks: vec![Block::Title(incident.title), metadata],
@@ -131,37 +136,39 @@ fn blocks(words: &ClusterWords<'_>, options: &ReportOptions) -> Vec<Block> {
         comparison, language, WIDTH,
     )));
     write_problems(&summary, &mut document);
-    // This report has no appendix for the commands.
-    let with_commands = |step: &DescribedStep| advice::with_commands(step.clone(), language);
-    write_recommendation(&summary, with_commands, &mut document);
+    // The appendix has the commands.
+    write_recommendation(&summary, |step| step.sentence.clone(), &mut document);
     write_author_notes(options, &mut document);
     document.push(Block::SmallPrint(
         language
             .sentence(keys::REPORT_METHOD, &facts! {})
             .then(redaction_notice(options)),
     ));
-    write_copies(comparison, &mut document);
+    write_appendix(comparison, &summary, &mut document);
     document.blocks
 }
 
 /// Returns the lines below the title, as in the report of one node.
 fn metadata(
     comparison: &ReplicaComparison,
+    incident: &ClusterIncident,
     options: &ReportOptions,
 ) -> Vec<(&'static str, String)> {
     let language = options.language;
     let names: Vec<_> = comparison.nodes.iter().map(|node| &*node.name).collect();
-    let reports = || comparison.nodes.iter().map(|node| &node.report);
-    let releases: SortedSet<_> = reports().filter_map(|it| it.release.as_deref()).collect();
+    let reports = comparison.nodes.iter().map(|node| &node.report);
+    let releases: SortedSet<_> = reports.filter_map(|it| it.release.as_deref()).collect();
     let releases = releases.into_iter().collect::<Vec<_>>().join(", ");
-    let last_write = reports().filter_map(|report| report.last_write_ms).max();
     let lines = [
         (
             keys::REPORT_RELEASE,
             Some(releases).filter(|it| !it.is_empty()),
         ),
         (keys::CLUSTER_REPORT_NODES, Some(names.join(", "))),
-        (keys::REPORT_LAST_WRITE, last_write.map(numbers::time)),
+        (
+            keys::REPORT_LAST_WRITE,
+            incident.last_write_ms.map(numbers::time),
+        ),
         (keys::REPORT_MADE, options.made_ms.map(numbers::time)),
         (keys::REPORT_NAMES, Some(names_label(options).to_owned())),
         (
@@ -175,14 +182,24 @@ fn metadata(
         .collect()
 }
 
-fn write_copies(comparison: &ReplicaComparison, document: &mut Document) {
-    let (titles, rows) = compare::replicas::table(comparison, document.language);
+fn write_appendix(comparison: &ReplicaComparison, summary: &Summary, document: &mut Document) {
+    let language = document.language;
+    let commands = summary.steps.iter().flat_map(|step| &step.commands);
+    let commands: Vec<_> = commands.map(ToString::to_string).collect();
+    let (titles, rows) = compare::replicas::table(comparison, language);
+    if !commands.is_empty() || !rows.is_empty() {
+        document.push(Block::Appendix(language.text(keys::REPORT_APPENDIX)));
+    }
+    if !commands.is_empty() {
+        document.heading(keys::REPORT_ACTION);
+        document.list(commands.iter().map(|command| monospace(command)));
+    }
+    if commands.iter().any(|it| it.contains(NODE_PLACEHOLDER)) {
+        document.add_translated_paragraph(keys::CLUSTER_STEP_NAME_NODES, &facts! {});
+    }
     if rows.is_empty() {
         return;
     }
-    document.push(Block::Appendix(
-        document.language.text(keys::REPORT_APPENDIX),
-    ));
     document.heading(keys::CLUSTER_TABLE);
     let columns = titles.into_iter().map(|title| Column {
         title,

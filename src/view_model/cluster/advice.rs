@@ -86,7 +86,7 @@ fn advice_in(words: &ClusterWords<'_>, summary: Summary) -> ReplicaAdvice {
 }
 
 /// Returns a step for a text that has no separate place for its commands.
-pub(crate) fn with_commands(step: DescribedStep, language: Language) -> Sentence {
+fn with_commands(step: DescribedStep, language: Language) -> Sentence {
     let commands = step.commands.iter().map(|command| {
         language.sentence(
             keys::CLUSTER_STEP_COMMAND,

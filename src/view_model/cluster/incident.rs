@@ -9,6 +9,8 @@ use crate::model::result::advice::AdvisedAction;
 /// The title and the opening of a report.
 pub(crate) struct ClusterIncident {
     pub title: String,
+    /// The time of the newest message on any node.
+    pub last_write_ms: Option<i64>,
     /// The main cause, the worst harm and the remedy.
     pub opening: [Sentence; 3],
 }
@@ -24,11 +26,12 @@ impl ClusterIncident {
             Some(problem) => words.brief_cause(problem).first_sentence(),
             None => words.sentence(keys::CLUSTER_INCIDENT_EQUAL, facts! {}),
         };
-        let facts = facts! { n = diagnosis.comparison.nodes.len(), harm = worst_harm(words) };
+        let facts = facts! { harm = worst_harm(words) };
+        let nodes = diagnosis.comparison.nodes.iter();
+        let last_write_ms = nodes.filter_map(|node| node.report.last_write_ms).max();
         Self {
-            title: words
-                .sentence(keys::CLUSTER_REPORT_TITLE, facts.clone())
-                .to_string(),
+            title: title(words, last_write_ms),
+            last_write_ms,
             opening: [
                 cause,
                 words.sentence(keys::CLUSTER_INCIDENT_HARM, facts),
@@ -36,6 +39,32 @@ impl ClusterIncident {
             ],
         }
     }
+}
+
+/// Says when the nodes stopped, and what their startup costs, as the title of one node does.
+fn title(words: &ClusterWords<'_>, last_write_ms: Option<i64>) -> String {
+    let (diagnosis, comparison) = (words.diagnosis, words.diagnosis.comparison);
+    let (lost, destroyed) = diagnosis.lost();
+    let intact = lost.saturating_sub(destroyed);
+    let cost = match (destroyed, intact) {
+        _ if diagnosis.risks_topics() => keys::REPORT_COST_ATTENTION,
+        (0, 0) => keys::REPORT_COST_ATTENTION,
+        (0, _) => keys::REPORT_COST_AT_RISK,
+        (_, 0) => keys::REPORT_COST_DESTROYED,
+        _ => keys::REPORT_COST_BOTH,
+    };
+    let facts = facts! { destroyed = destroyed, intact = intact, harm = worst_harm(words) };
+    let day = last_write_ms.map(|time| words.language.day(time, true));
+    let key = match comparison.resend_from_ms {
+        Some(_) => keys::CLUSTER_REPORT_CRASH,
+        None => keys::CLUSTER_REPORT_TITLE,
+    };
+    let facts = facts! {
+        n = comparison.nodes.len(),
+        day = day.unwrap_or_default(),
+        cost = words.sentence(cost, facts).to_string(),
+    };
+    words.sentence(key, facts).to_string()
 }
 
 /// Words the worst harm of starting the nodes as they are, as a clause.

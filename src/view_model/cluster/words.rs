@@ -400,12 +400,12 @@ impl ClusterWords<'_> {
             .map_or("", String::as_str)
     }
 
-    /// For Kafka, the text `<key>.partitions` is used if it exists.
+    /// For Kafka, the text `<key>.partitions` or `<key>.kafka` is used if it exists.
     pub(super) fn sentence(&self, key: &str, facts: Facts) -> Sentence {
-        let variant = self
-            .language
-            .find_sentence(&format!("{key}.partitions"), &facts);
-        let variant = variant.filter(|_| self.diagnosis.comparison.has_partitions);
+        let endings = ["partitions", "kafka"].into_iter();
+        let mut endings = endings.filter(|_| self.diagnosis.comparison.has_partitions);
+        let variant =
+            endings.find_map(|it| self.language.find_sentence(&format!("{key}.{it}"), &facts));
         variant.unwrap_or_else(|| self.language.sentence(key, &facts))
     }
 }
