@@ -59,6 +59,10 @@ impl AdvisedStep {
         matches!(&self.kind, StepKind::Apply(remedies) if remedies.contains(&Remedy::ListLosses))
     }
 
+    pub(crate) fn unblocks_startup(&self) -> bool {
+        matches!(&self.kind, StepKind::Apply(remedies) if remedies.contains(&Remedy::Unblock))
+    }
+
     pub(crate) fn analyses_again(&self) -> bool {
         matches!(self.kind, StepKind::AnalyseAgain)
     }

@@ -7,10 +7,10 @@ use super::{DescribedStep, OpenQuestion, OtherAnswer, SummaryContext, step};
 use crate::advice::{AdvisedStep, Assumption, Question};
 use crate::facts;
 use crate::language::{FindingText, keys};
-use crate::model::Fact;
 use crate::model::edit::Edit;
 use crate::model::ids::node_roles;
 use crate::model::result::problem::Remedy;
+use crate::model::{Fact, Finding};
 
 /// Returns the premises of single steps, which would do harm without them, and then those of the
 /// diagnosis.
@@ -32,7 +32,10 @@ pub(super) fn describe_questions(context: &SummaryContext<'_>) -> Vec<OpenQuesti
 }
 
 fn question_of_step(context: &SummaryContext<'_>, advised: &AdvisedStep) -> Option<OpenQuestion> {
-    let finding = advised.findings().next()?;
+    let outcome = context.outcome;
+    let is_exit = |finding: &&Finding| outcome.end.rule.as_deref() == Some(&finding.id);
+    let exit = outcome.findings.iter().find(is_exit);
+    let finding = (advised.findings().next()).or(exit.filter(|_| advised.unblocks_startup()))?;
     let text = |kind| context.finding_text(kind, finding);
     let both = text(FindingText::Question)?.then(text(FindingText::Otherwise)?);
     Some(OpenQuestion {
