@@ -89,6 +89,13 @@ impl Scratch {
         let store = folder.path().canonicalize().unwrap().join("store");
         fs::create_dir(&store).unwrap();
         tar::Archive::new(tar).unpack(&store).unwrap();
+        // This library puts the sparse files of a PAX archive into such folders, without an error.
+        let is_misplaced = |name: &str| name.starts_with("GNUSparseFile.");
+        let mut entries = WalkDir::new(&store).into_iter().flatten();
+        assert!(
+            !entries.any(|entry| is_misplaced(&entry.file_name().to_string_lossy())),
+            "pack {name} with `tar --format=gnu --sparse`"
+        );
         Self {
             folder,
             store,
