@@ -85,7 +85,10 @@ fn files_premise(outcome: &Outcome) -> Premise {
         Premise::new(PremiseState::Read, "files.missing")
     } else if let Some(finding) = found(&[ids::K_PARTITIONS_ABSENT]) {
         let mut facts = finding.facts.clone();
-        facts.extend(facts.get("partitions").cloned().map(|n| ("n".into(), n)));
+        if let Some(all) = facts.get("partitions").cloned() {
+            facts.try_insert("needed".into(), all.clone());
+            facts.insert("n".into(), all);
+        }
         Premise::decisive("files.partitions-absent", facts)
     } else if let Some(finding) = found(&[ids::K_SEGMENT_ABSENT]) {
         Premise::decisive("files.segment-absent", finding.facts.clone())

@@ -100,14 +100,16 @@ impl AbsenceCheck<'_> {
         }
         let is_follower =
             |dir: &StorePath| self.replicas.partition_replication(dir) == ReplicationRole::Follower;
-        let are_refetched = absent.iter().all(is_follower);
+        let refetched = absent.iter().filter(|dir| is_follower(dir)).count();
         // The first partition is named in the headline, so it should be one that needs a backup.
         let mut dirs = Vec::from_iter(&absent);
         dirs.order_by_key(|dir| is_follower(dir));
         let listed = users_first(dirs, |dir| dir).map(|dir| {
             let mut facts = facts! { path = dir, partitions = absent.len() };
-            if are_refetched {
-                facts.extend(facts! { refetched = absent.len() });
+            match absent.len().saturating_sub(refetched) {
+                0 => facts.extend(facts! { refetched = refetched }),
+                _ if refetched == 0 => {}
+                needed => facts.extend(facts! { needed = needed, others = refetched }),
             }
             let place = Some(Location::missing(dir));
             Finding::new(ids::K_PARTITIONS_ABSENT, Severity::Warning, place, facts)
