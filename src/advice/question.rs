@@ -76,7 +76,10 @@ impl Grounds<'_> {
                 of_crash,
                 self.advised_plan().is_some() && self.needs_comparison() && !compares,
             ),
-            (Assumption::Role, role.is_decisive && !is_about_copies),
+            (
+                Assumption::Role,
+                (role.is_decisive || self.replica_may_have_losses()) && !is_about_copies,
+            ),
             (
                 Assumption::Files,
                 basis.files.is_decisive && !basis.lacks_input(),
@@ -86,6 +89,16 @@ impl Grounds<'_> {
         let unsettled = premises.into_iter().filter(|(_, is_open)| *is_open);
         questions.extend(unsettled.map(|(assumption, _)| self.question(assumption)));
         questions.order_by_key(|question| question.assumption);
+    }
+
+    /// Returns true if the steps give up a part of a log that a replica may have, although no file
+    /// shows one. The action is the same either way.
+    fn replica_may_have_losses(&self) -> bool {
+        let gives_up =
+            |it: &Problem| it.is_log_fault() && it.remedies.contains(&Remedy::ListLosses);
+        self.action == AdvisedAction::Start
+            && self.basis.role.id == node_roles::UNKNOWN
+            && self.problems.iter().any(gives_up)
     }
 
     /// Returns true if the node is known to have replicas, but the plans take it for the only copy

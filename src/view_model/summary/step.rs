@@ -2,8 +2,10 @@
 
 use super::commands::{broker_commands, has_command};
 use super::invocation::{AS_ONLY_COPY, ShellCommand};
-use super::names::{same_applies_to, subject_of};
-use crate::language::{FindingText, Language, Sentence};
+use super::names::{list_names, mentions, subject_of};
+use crate::collections::SortedSet;
+use crate::facts;
+use crate::language::{FindingText, Language, Sentence, keys};
 use crate::model::Finding;
 use crate::model::result::advice::AdvisedAction;
 
@@ -119,10 +121,20 @@ pub(super) fn steps_for_kind(findings: &[&Finding], language: Language) -> Vec<D
         }
     }
     let last = steps.pop().map(|last| {
-        let others = same_applies_to(&last.sentence, others.into_iter(), language);
+        let others = others
+            .into_iter()
+            .filter(|it| !mentions(&last.sentence, it));
+        let names = list_names(others, language);
+        let subjects = SortedSet::from_iter(findings.iter().map(|it| subject_of(it)));
+        let commanded = findings
+            .iter()
+            .filter(|it| has_command(it) && !it.is_after_repair());
+        let has_more = SortedSet::from_iter(commanded.map(|it| &it.scopes)).len() > subjects.len();
+        let others = language.sentence(keys::FIX_SAME, &facts! { names = names });
+        let scope = has_more.then(|| language.sentence(keys::FIX_COMMANDS_COVER, &facts! {}));
         DescribedStep {
             commands: broker_commands(findings.iter().copied()),
-            ..last.with_reason(others)
+            ..last.with_reason(others.then(scope.unwrap_or_default()))
         }
     });
     steps.extend(last);
