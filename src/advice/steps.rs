@@ -88,6 +88,8 @@ pub(crate) enum StepKind {
     CheckSpace,
     /// Export this many intact messages that stay lost, before the startup destroys them.
     ExportIntact(u64),
+    /// Export the records of these committed transactions, before the broker aborts them.
+    ExportUndone(Vec<Remedy>),
     /// Keep groups that have lost their committed offsets from skipping their backlog.
     ChooseFirstOffsets,
     /// Keep everything that would expire because time has passed.
@@ -314,8 +316,14 @@ impl Grounds<'_> {
         );
         let expiring = self.remedies_by_kind(Phase::Downtime).concat();
         steps.extend((!expiring.is_empty()).then(|| self.step(expiring, StepKind::KeepExpired)));
-        steps.push(follow_up(&[], StepKind::Start));
         let mut later = self.remedies_by_kind(Phase::AfterStartup);
+        let is_undone = |it: &Remedy| {
+            it.finding()
+                .is_some_and(|it| it.is(FindingRole::UndoneCommit))
+        };
+        let undone = later.iter().find(|kind| kind.iter().any(is_undone));
+        steps.extend(undone.map(|kind| self.step(kind.clone(), StepKind::ExportUndone)));
+        steps.push(follow_up(&[], StepKind::Start));
         // Such a step concerns exported messages, and a repair can leave none to export.
         let is_passed = |it: &Finding| intact == 0 && it.is(FindingRole::PassedMessages);
         later.retain(|kind| !kind.iter().filter_map(Remedy::finding).any(is_passed));

@@ -114,6 +114,8 @@ pub enum FindingRole {
     /// Data or committed offsets expire, only because time has passed.
     Expires,
     EarlierTruncation,
+    /// The running broker aborts a committed transaction, whose records no export then has.
+    UndoneCommit,
     /// Loose files were put where the broker would look for them.
     PlacedFiles,
     UnplacedFile,

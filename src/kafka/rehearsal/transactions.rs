@@ -55,7 +55,7 @@ pub(super) fn transaction_findings(
             if hangs {
                 findings.push(transaction_finding(ids::K_MARKER_LOST, open, log));
             } else if is_commit_undone(recovered, loaded, &coordinator_after, log, open)? {
-                findings.push(transaction_finding(ids::K_COMMIT_UNDONE, open, log));
+                findings.push(undone_commit_finding(open, log));
             }
         }
     }
@@ -155,6 +155,16 @@ fn is_missing_marker_conclusive(log: &ServedPartition, is_truncated: bool) -> bo
             is_truncated
         }
     }
+}
+
+/// The transaction is the producer's last in `log`, so a filter without an end selects its records.
+fn undone_commit_finding(open: &OpenTransaction, log: &ServedPartition) -> Finding {
+    let (topic, partition) = (&log.name.topic, log.name.partition);
+    let (producer, from) = (open.producer, open.first_offset);
+    let filter = format!("topic:{topic} partition:{partition} producer:{producer} offset:{from}..");
+    let mut finding = transaction_finding(ids::K_COMMIT_UNDONE, open, log);
+    finding.facts.extend(facts! { filter = Fact::text(filter) });
+    finding
 }
 
 fn transaction_finding(id: &str, open: &OpenTransaction, log: &ServedPartition) -> Finding {

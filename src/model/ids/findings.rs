@@ -349,7 +349,7 @@ findings! {
         pub(crate) K_LOST_SHARE_STATE = "k-lost-share-state" as FollowsLoss,
     }
     [Past, LostMessages, Measured, Resend] {
-        pub(crate) K_COMMIT_UNDONE = "k-commit-undone" in LogEnds,
+        pub(crate) K_COMMIT_UNDONE = "k-commit-undone" as UndoneCommit in LogEnds,
         pub(crate) CHECKPOINT_LATER = "checkpoint-later" as LacksData in LogEnds,
         pub(crate) LOG_ENDS_BEFORE_INDEX = "log-ends-before-index" as LacksData in LogEnds,
     }

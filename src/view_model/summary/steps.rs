@@ -58,6 +58,11 @@ fn plain(sentence: Sentence) -> DescribedStep {
     step(sentence, Vec::new(), [])
 }
 
+fn filter_option(finding: &Finding) -> Option<String> {
+    let filter = finding.facts.get("filter").and_then(Fact::as_text)?;
+    Some(format!("--filter {}", shell_word(filter)))
+}
+
 /// One advised step while it is being worded.
 struct StepWords<'a> {
     context: &'a SummaryContext<'a>,
@@ -82,6 +87,7 @@ impl StepWords<'_> {
             }
             StepKind::CheckSpace => self.text(keys::FIX_CHECK_SPACE),
             StepKind::ExportIntact(n) => self.export_intact(*n),
+            StepKind::ExportUndone(remedies) => self.export_undone(remedies),
             StepKind::KeepExpired(remedies) => self.keep_expired(remedies),
             StepKind::Start if self.steps.len() == 1 => DescribedStep {
                 in_prose: Sentence::default(),
@@ -169,8 +175,7 @@ impl StepWords<'_> {
     fn own_command(&self, finding: &Finding) -> Option<ShellCommand> {
         let line = Language::English.find(&FindingText::OwnCommand.key(&finding.id))?;
         let (name, options) = line.split_once(' ').unwrap_or((line, ""));
-        let filter = finding.facts.get("filter").and_then(Fact::as_text);
-        let filter = filter.map(|filter| format!("--filter {}", shell_word(filter)));
+        let filter = filter_option(finding);
         let mut options = vec![filter.as_deref().unwrap_or(""), options];
         options.retain(|option| !option.is_empty());
         Some(self.context.invocation.command(name, &options))
@@ -224,6 +229,18 @@ impl StepWords<'_> {
             "export",
             &options,
         )
+    }
+
+    fn export_undone(&self, remedies: &[Remedy]) -> DescribedStep {
+        let findings = remedies.iter().filter_map(Remedy::finding);
+        let commands = findings.filter_map(|finding| {
+            let options = [&filter_option(finding)?, ">> aborted.jsonl"];
+            Some(self.context.invocation.command("export", &options))
+        });
+        DescribedStep {
+            commands: commands.collect(),
+            ..self.text(keys::FIX_EXPORT_UNDONE)
+        }
     }
 
     fn resend(&self) -> DescribedStep {
