@@ -129,6 +129,17 @@ impl LogPlan {
         self.result.holes = holes
             .map(|slot| slot.run.offset.saturating_sub_unsigned(slot.hole)..slot.run.offset)
             .collect();
+        let slots = history.slots.values();
+        let pairs = slots.clone().zip(slots.skip(1));
+        let around_holes = pairs.filter(|(_, after)| after.hole > 0);
+        let times =
+            around_holes.flat_map(|(before, after)| [before.run.time_ms, after.run.time_ms]);
+        let bounds = times
+            .clone()
+            .min()
+            .filter(|time| *time > 0)
+            .zip(times.max());
+        self.result.hole_times_ms = bounds.map(|(from, to)| from..to);
         self.result.is_internal = log.copies.iter().any(|copy| copy.log.is_internal);
         self.result.is_compacted = log.compacted_to() > 0;
         self.result.is_ambiguous = history

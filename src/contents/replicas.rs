@@ -227,6 +227,9 @@ pub struct LogRepair {
     pub fork: Option<Range<i64>>,
     /// The offsets inside the log whose entries no node has.
     pub holes: Vec<Range<i64>>,
+    /// Two times, in Unix milliseconds, between which all of those entries were written.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hole_times_ms: Option<Range<i64>>,
     /// The number of acknowledged offsets after the end of every copy.
     pub lost_tail: u64,
     /// The nodes that cannot lead, and are left to fetch what they lack.

@@ -14,6 +14,7 @@ use crate::model::result::advice::AdvisedAction;
 use crate::view_model::summary::{
     DescribedStep, OpenQuestion, OtherAnswer, ShellCommand, step, steps_for_findings,
 };
+use std::ops::Range;
 
 impl ClusterWords<'_> {
     /// Returns what to do. Each step assumes that those before it were done.
@@ -343,10 +344,13 @@ impl ClusterWords<'_> {
             keys::CLUSTER_STEP_PRODUCERS
         };
         let problems = (known.iter()).filter_map(|at| self.diagnosis.problems.get(*at));
-        let logs: SortedSet<_> = (problems.flat_map(|it| &it.logs))
-            .map(|log| &*log.name)
-            .collect();
-        let text = self.sentence(key, facts! { logs = self.list(logs.iter().copied()) });
+        let logs = problems.clone().flat_map(|it| &it.logs);
+        let names: SortedSet<_> = logs.map(|log| &*log.name).collect();
+        let mut facts = facts! { logs = self.list(names.iter().copied()) };
+        if let Some(Range { start, end }) = times_of_holes(problems) {
+            facts.extend(facts! { from = start, to = end });
+        }
+        let text = self.sentence(key, facts);
         let of_known = (!known.is_empty()).then(|| step(text, known, []));
         let of_tails = since.map(|time| {
             let text = self.sentence(keys::CLUSTER_STEP_RESEND_SINCE, facts! { time = time });
@@ -367,6 +371,20 @@ impl ClusterWords<'_> {
             .chain(of_tails)
             .collect()
     }
+}
+
+/// Returns when the lost messages of `problems` were written, if all of them are in holes.
+fn times_of_holes<'p>(
+    problems: impl Iterator<Item = &'p ClusterProblem<'p>>,
+) -> Option<Range<i64>> {
+    let times = problems.flat_map(|problem| {
+        let logs = problem.logs.iter();
+        logs.map(|log| {
+            (log.repair.hole_times_ms.clone()).filter(|_| problem.cause == ClusterCause::Holes)
+        })
+    });
+    let times = times.collect::<Option<Vec<_>>>()?.into_iter();
+    times.reduce(|all, one| all.start.min(one.start)..all.end.max(one.end))
 }
 
 fn limits_result(problem: &ClusterProblem<'_>) -> bool {
