@@ -74,7 +74,7 @@ impl Assessed<'_> {
         } else if states.contains(&Some(ClaimState::Broken))
             || state(ClaimSubject::LogEnds) == Some(ClaimState::Broken)
         {
-            Premise::new(PremiseState::Read, "files.contradictory")
+            Premise::new(PremiseState::Read, premises::FILES_CONTRADICTORY)
         } else if states == [None, None] {
             Premise::new(PremiseState::Unknown, "files.not-compared")
         } else if states.contains(&Some(ClaimState::Unchecked)) {

@@ -171,7 +171,7 @@ fn every_command_reports_unreadable_files_and_none_succeeds() {
         };
         let said = String::from_utf8(said).unwrap();
         assert_eq!(done.status.code(), Some(3), "{command}: {said}");
-        let is_told = said.contains("This verdict does not cover") && said.contains(log);
+        let is_told = said.contains("The analysis does not cover") && said.contains(log);
         assert!(is_told, "{command}: {said}");
     }
     let _ = fs::remove_dir_all(&folder);

@@ -117,7 +117,7 @@ fn a_limit_is_in_the_headline_in_a_chip_in_the_text_and_in_the_json() {
         let grave = finding.severity < Severity::Info;
         assert_eq!(outcome.is_limited(), grave, "{id}");
         if grave && outcome.end.kind == EndKind::Started {
-            assert!(outcome.end.sentence.contains("This verdict does not cover"));
+            assert!(outcome.end.sentence.contains("The analysis does not cover"));
         }
     }
 }

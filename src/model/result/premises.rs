@@ -16,6 +16,7 @@ pub(crate) const FILES_INCOMPLETE: &str = "files.incomplete";
 
 /// The id of the premise that no log file is missing. It needs the claims to confirm it.
 pub(crate) const FILES_COMPLETE: &str = "files.complete";
+pub(crate) const FILES_CONTRADICTORY: &str = "files.contradictory";
 
 pub(crate) fn shows_incomplete_input(finding: &Finding) -> bool {
     finding.limits && finding.is_serious() && finding.has_cure(Cure::ProvideFiles)

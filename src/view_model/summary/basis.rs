@@ -10,7 +10,7 @@ use crate::model::finding::FindingRole;
 use crate::model::ids::{self, node_roles};
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::basis::{Basis, Premise, PremiseState, StatedPremise, Subject};
-use crate::model::result::premises::FILES_COMPLETE;
+use crate::model::result::premises::{FILES_COMPLETE, FILES_CONTRADICTORY};
 
 /// Returns one short sentence for each premise, and one for the log that was read on the host. The
 /// version is always named, the role unless the question asks for it, and any other premise only if
@@ -26,6 +26,8 @@ pub(super) fn basis_line(context: &SummaryContext<'_>) -> Sentence {
         .filter(|(subject, premise)| match subject {
             Subject::Version => true,
             Subject::Role => !asks_role,
+            // A cause says which files contradict each other.
+            _ if premise.id == FILES_CONTRADICTORY => false,
             _ => premise.state != PremiseState::Given && premise.id != FILES_COMPLETE,
         })
         .map(|(_, premise)| {
