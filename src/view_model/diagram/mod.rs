@@ -57,6 +57,13 @@ impl Diagram {
         Paint::ALL.into_iter().filter(is_used).collect()
     }
 
+    /// Returns true if the diagram frames files that retention deletes.
+    #[doc(hidden)]
+    pub fn shows_expiry(&self) -> bool {
+        let mut all = self.elements.iter().flat_map(Element::descendants);
+        all.any(|element| element.attribute("class") == Some("expires"))
+    }
+
     /// Puts two diagrams of one width one above the other, each below its heading.
     pub(crate) fn stacked(parts: [(&str, Self); 2]) -> Self {
         const HEADING: f64 = 30.0;
@@ -81,25 +88,31 @@ impl Diagram {
 
     /// Draws the legend below the diagram, for a picture that leaves the page.
     pub(crate) fn with_legend(self, language: Language) -> Self {
-        self.with_legend_of(|paint| language.text(paint.legend_text_key()))
+        self.with_legend_of(language, |paint| language.text(paint.legend_text_key()))
     }
 
-    fn with_legend_of(mut self, name_of: impl Fn(Paint) -> &'static str) -> Self {
+    fn with_legend_of(
+        mut self,
+        language: Language,
+        name_of: impl Fn(Paint) -> &'static str,
+    ) -> Self {
         const SWATCH: f64 = 12.0;
         const LINE: f64 = 20.0;
         let (mut x, mut y) = (0.0, self.height + 8.0);
-        for paint in self.fills_needing_legend() {
-            let name = name_of(paint);
+        let paints = self.fills_needing_legend().into_iter().map(Some);
+        for paint in paints.chain(self.shows_expiry().then_some(None)) {
+            let name = paint.map_or(language.text(keys::LEGEND_EXPIRES), &name_of);
             let width = 2.0 * SWATCH + svg::text_width(name);
             if x + width > self.width {
                 (x, y) = (0.0, y + LINE);
             }
             let band = svg::VerticalExtent { y, height: SWATCH };
             let label = svg::text("count", x + SWATCH + 5.0, band.baseline(), name);
-            (self.elements).push(svg::group(
-                "legend",
-                [paint.draw_bar((x, SWATCH), band), label],
-            ));
+            let swatch = match paint {
+                Some(paint) => paint.draw_bar((x, SWATCH), band),
+                None => svg::rect("expires", (x, SWATCH), band),
+            };
+            self.elements.push(svg::group("legend", [swatch, label]));
             (x, self.height) = (x + width, y + LINE);
         }
         self

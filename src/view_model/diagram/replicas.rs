@@ -126,7 +126,7 @@ fn draw_logs(
 }
 
 fn with_legend(diagram: Diagram, diagnosis: &ClusterDiagnosis<'_>, language: Language) -> Diagram {
-    diagram.with_legend_of(|paint| {
+    diagram.with_legend_of(language, |paint| {
         language.text(match paint {
             COPIED if diagnosis.action() == AdvisedAction::Start => keys::CLUSTER_LEGEND_FETCHED,
             MISSING => keys::CLUSTER_LEGEND_MISSING,
@@ -239,7 +239,8 @@ impl Picture<'_> {
         match problem.cause {
             ClusterCause::Own(own)
                 if let Some(labels) = own.labels.get(language.tag())
-                    && let Some(cost) = labels.as_it_is.first() =>
+                    && let Some(cost) = labels.as_it_is.first()
+                    && cost != language.text(keys::HARM_UNKNOWN) =>
             {
                 language.plain(
                     keys::CLUSTER_OWN,

@@ -251,7 +251,10 @@ impl<'c> Canvas<'c> {
             )
         };
         elements.push(name(keys::TRACKS_OFFSET, offsets));
-        elements.extend(ends.map(|_| name(keys::TRACKS_TIME, times)));
+        let has_times = elements
+            .iter()
+            .any(|it| it.attribute("class") == Some("time"));
+        elements.extend(has_times.then(|| name(keys::TRACKS_TIME, times)));
         self.add([group("axis", elements)]);
         self.tracks.top = self.y;
         self.y += 4.0;

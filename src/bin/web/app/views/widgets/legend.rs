@@ -1,8 +1,9 @@
 //! The SVG fill patterns of the diagrams, and the legend that explains them.
 
 use super::svg;
-use storescope::language::Language;
+use storescope::language::{Language, keys};
 use storescope::view_model::Tone;
+use storescope::view_model::diagram::Diagram;
 use storescope::view_model::diagram::paint::{self, Paint};
 use yew::prelude::*;
 
@@ -21,10 +22,23 @@ pub fn render_pattern_defs() -> Html {
     }
 }
 
-/// Renders a legend with one entry for each of the given fill styles.
-pub fn render_fill_style_legend(paints: &[Paint], language: Language) -> Html {
+/// Renders a legend with one entry for each fill style and frame of `diagram`.
+pub fn render_diagram_legend(diagram: Option<&Diagram>, language: Language) -> Html {
+    let paints = diagram.map(Diagram::fills_needing_legend);
+    let expiry = html! {
+        if diagram.is_some_and(Diagram::shows_expiry) {
+            <li>
+                <svg width="12" height="12" aria-hidden="true">
+                    <rect class="expires" x="1" y="1" width="10" height="10" />
+                </svg>
+                { language.text(keys::LEGEND_EXPIRES) }
+            </li>
+        }
+    };
+    let rows = paints.into_iter().flatten();
     render_legend_entries(
-        paints.iter().map(|paint| (*paint, paint.legend_text_key())),
+        rows.map(|paint| (paint, paint.legend_text_key())),
+        expiry,
         language,
     )
 }
@@ -34,12 +48,14 @@ pub fn render_custom_legend(rows: &[(Tone, &'static str)], language: Language) -
     render_legend_entries(
         rows.iter()
             .map(|(tone, key)| (Paint::from_tone(*tone), *key)),
+        Html::default(),
         language,
     )
 }
 
 fn render_legend_entries(
     rows: impl Iterator<Item = (Paint, &'static str)>,
+    last: Html,
     language: Language,
 ) -> Html {
     html! {
@@ -52,6 +68,7 @@ fn render_legend_entries(
                     { language.text(key) }
                 </li>
             }) }
+            { last }
         </ul>
     }
 }

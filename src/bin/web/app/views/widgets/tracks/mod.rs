@@ -6,7 +6,7 @@ mod pointer;
 
 pub use picture::{PictureFormat, PictureRequest};
 
-use super::legend::render_fill_style_legend;
+use super::legend::render_diagram_legend;
 use super::svg::{self, DiagramInteraction, pixels};
 use super::width_observer::WidthObserver;
 use crate::app::query;
@@ -263,10 +263,7 @@ impl Component for TracksView {
     fn view(&self, ctx: &Context<Self>) -> Html {
         let props = ctx.props();
         let on_pointer = ctx.link().callback(Msg::Pointer);
-        let paints = self
-            .tracks
-            .as_ref()
-            .map(|tracks| tracks.diagram.fills_needing_legend());
+        let diagram = self.tracks.as_ref().map(|tracks| &tracks.diagram);
         html! {
             <div class="tracks">
                 <div class="map-area" ref={self.area.clone()} onpointerdown={on_pointer.clone()}
@@ -274,7 +271,7 @@ impl Component for TracksView {
                     onpointerleave={on_pointer.clone()} onpointercancel={on_pointer}>
                     { self.tracks.as_ref().map(|tracks| self.render_tracks(ctx, tracks)) }
                 </div>
-                { render_fill_style_legend(&paints.unwrap_or_default(), props.language) }
+                { render_diagram_legend(diagram, props.language) }
                 if let Some(why) = &self.save_error {
                     <p class="problem-inline" role="alert">
                         { props.language.plain(keys::PICTURE_FAILED, &facts! { why = why }) }
