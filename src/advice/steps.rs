@@ -323,6 +323,7 @@ impl Grounds<'_> {
         };
         let undone = later.iter().find(|kind| kind.iter().any(is_undone));
         steps.extend(undone.map(|kind| self.step(kind.clone(), StepKind::ExportUndone)));
+        steps.extend(self.check_of_controllers());
         steps.push(follow_up(&[], StepKind::Start));
         // Such a step concerns exported messages, and a repair can leave none to export.
         let is_passed = |it: &Finding| intact == 0 && it.is(FindingRole::PassedMessages);
@@ -357,6 +358,18 @@ impl Grounds<'_> {
                 problems,
             },
         )
+    }
+
+    fn check_of_controllers(&self) -> Option<AdvisedStep> {
+        let check = self.note_of_local_plan(FindingRole::NeedsControllers)?;
+        let is_truncated = |it: &Problem| {
+            it.finding_with_role(FindingRole::TruncatedMetadata)
+                .is_some()
+        };
+        Some(AdvisedStep {
+            kind: StepKind::Apply(vec![check]),
+            problems: self.indexes_where(is_truncated),
+        })
     }
 
     fn for_all_causes(&self, kind: StepKind) -> AdvisedStep {

@@ -96,6 +96,8 @@ pub enum FindingRole {
     Unformatted,
     TornSnapshot,
     TruncatedMetadata,
+    /// The node fetches its truncated metadata from the other controllers.
+    NeedsControllers,
     /// The metadata log is absent, or lacks a segment.
     MissingMetadata,
     /// The cluster's metadata does not assign a log to this node.

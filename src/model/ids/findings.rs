@@ -579,7 +579,7 @@ findings! {
     // Conditions of a plan or of the advice.
     [Joining, Nothing, Measured, Nothing] {
         pub PLAN_MUST_LEAD = "plan-must-lead",
-        pub PLAN_NEEDS_CONTROLLERS = "plan-needs-controllers",
+        pub PLAN_NEEDS_CONTROLLERS = "plan-needs-controllers" as NeedsControllers,
         pub PLAN_NEEDS_LEADER = "plan-needs-leader",
         pub PLAN_NEEDS_MASTER = "plan-needs-master",
     }

@@ -117,6 +117,7 @@ impl ClusterWords<'_> {
             steps.push(step(resend, obstacles(), []));
         }
         let again = self.sentence(keys::CLUSTER_STEP_AGAIN, facts! {});
+        let again = again.then(self.explain_placeholders());
         let command = self.invocation.command("replicas", &[]);
         steps.push(step(again, obstacles(), [command]));
         steps
@@ -135,9 +136,7 @@ impl ClusterWords<'_> {
         if self.diagnosis.has(ClusterCause::Fork) {
             detail = detail.then(self.sentence(keys::CLUSTER_STEP_EXPORTS, facts! {}));
         }
-        if self.invocation.is_archived {
-            detail = detail.then(self.sentence(keys::CLUSTER_STEP_NAME_NODES, facts! {}));
-        }
+        detail = detail.then(self.explain_placeholders());
         let problems = self
             .with_need(Need::Repair)
             .map(|(index, _)| index)
@@ -148,6 +147,11 @@ impl ClusterWords<'_> {
         };
         let command = repair_command(self.invocation, "--in-place --undo");
         step(title.then(detail), problems, [command])
+    }
+
+    fn explain_placeholders(&self) -> Sentence {
+        let text = || self.sentence(keys::CLUSTER_STEP_NAME_NODES, facts! {});
+        self.invocation.is_archived.then(text).unwrap_or_default()
     }
 
     fn precaution_for<'p>(&self, problem: &ClusterProblem<'p>) -> Option<&'p str> {

@@ -2,6 +2,7 @@
 
 use super::advice::with_commands_of;
 use super::words::ClusterWords;
+use crate::advice::ClusterDiagnosis;
 use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
 use crate::contents::replicas::{ReplicaComparison, ReplicaFix};
 use crate::facts;
@@ -45,7 +46,7 @@ impl ClusterWords<'_> {
         let action = self.diagnosis.action();
         let answer = Answer {
             action,
-            tone: tone(self.diagnosis.comparison, action),
+            tone: tone(self.diagnosis),
             headline,
             causes: causes.collect(),
             questions: self.questions(),
@@ -57,14 +58,15 @@ impl ClusterWords<'_> {
     }
 }
 
-fn tone(comparison: &ReplicaComparison, action: AdvisedAction) -> Tone {
+fn tone(diagnosis: &ClusterDiagnosis<'_>) -> Tone {
+    let comparison = diagnosis.comparison;
     let logs_are_equal = comparison.differing_logs().next().is_none();
     let has_hidden_loss = comparison
         .differing_logs()
         .flat_map(|log| &log.nodes)
         .any(|copy| copy.fix != ReplicaFix::None && (copy.damaged > 0 || copy.forked > 0));
-    match action {
-        _ if comparison.metadata_forks_at.is_some() => Tone::Lost,
+    match diagnosis.action() {
+        _ if diagnosis.needs(Need::Obstacle) => Tone::Lost,
         _ if comparison.quorum_obstacle.is_some() || !comparison.gone.lost.is_empty() => Tone::Lost,
         AdvisedAction::Start if logs_are_equal => Tone::Verified,
         AdvisedAction::Start if !has_hidden_loss => Tone::Trusted,

@@ -97,6 +97,7 @@ impl ClusterWords<'_> {
             _ if diagnosis.has(ClusterCause::NoMajority) => keys::CLUSTER_HEAD_NO_MAJORITY,
             _ if diagnosis.has(ClusterCause::WipedQuorum) => keys::CLUSTER_HEAD_WIPED_QUORUM,
             _ if diagnosis.has(ClusterCause::EmptyMaster) => keys::CLUSTER_HEAD_EMPTY_MASTER,
+            _ if comparison.is_unconfirmed => keys::CLUSTER_HEAD_UNCONFIRMED,
             _ if is_blocked && lost > 0 => keys::CLUSTER_HEAD_REFUSED_LOSES,
             _ if is_blocked => keys::CLUSTER_HEAD_REFUSED,
             _ if self.advises_repair() && saved > 0 && saved == lost => {

@@ -9,7 +9,9 @@ use crate::language::escape::shell_word;
 use crate::language::{FindingText, Language, Sentence, keys};
 use crate::model::edit::Edit;
 use crate::model::finding::FindingRole;
+use crate::model::ids::node_roles;
 use crate::model::result::advice::AdvisedAction;
+use crate::model::result::basis::Subject;
 use crate::model::result::plan::Plan;
 use crate::model::result::problem::Remedy;
 use crate::model::{Fact, Facts, Finding, ids};
@@ -344,7 +346,15 @@ impl StepWords<'_> {
     fn repair_command(&self, plan: usize) -> ShellCommand {
         let (diagnosis, invocation) = (self.context.diagnosis, self.context.invocation);
         if plan == 0 && diagnosis.action() == AdvisedAction::Repair {
-            invocation.repair_command(None, &diagnosis.basis().depends_on())
+            let mut unsettled = diagnosis.basis().depends_on();
+            // `--replicas 1` would contradict steps that assume other nodes, so the plan is named.
+            let assumes_replicas = matches!(
+                diagnosis.basis().role.id.as_str(),
+                node_roles::DLEDGER | node_roles::REPLICATED
+            );
+            let names_plan = assumes_replicas && unsettled.contains(&Subject::Role);
+            unsettled.retain(|subject| !names_plan || *subject != Subject::Role);
+            invocation.repair_command(names_plan.then_some(1), &unsettled)
         } else {
             invocation.repair_command(Some(plan.saturating_add(1)), &[])
         }
