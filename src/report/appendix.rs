@@ -8,10 +8,10 @@ use super::{ReportContext, consequences};
 use crate::collections::{Order, SortedMap};
 use crate::evidence::inputs;
 use crate::facts;
-use crate::language::{Language, Sentence, keys, numbers};
+use crate::language::{FindingText, Language, Sentence, keys, numbers};
 use crate::model::replay::rule::{Phase, StepKind};
 use crate::model::replay::trace::{Mark, StoreSnapshotPoint};
-use crate::model::result::outcome::{Fate, FileFate, SettingSource};
+use crate::model::result::outcome::{EndKind, Fate, FileFate, SettingSource};
 use crate::model::{Fact, Finding, Severity, Step, ids};
 use crate::view_model::common::broker_terms::broker_specific_text_key;
 use crate::view_model::common::steps;
@@ -46,7 +46,9 @@ pub(super) fn write_appendix(report: &ReportContext<'_>, document: &mut Document
         others,
         MAX_VERSION_ROWS,
     );
-    write_changed_files(report, document);
+    if report.outcome.end.kind != EndKind::Unreadable {
+        write_changed_files(report, document);
+    }
     write_settings(report, document);
     if report.options.with_names {
         write_input_files(report, document);
@@ -99,7 +101,11 @@ fn finding_row(group: &[&Finding], language: Language) -> Option<[Sentence; 3]> 
     let first = group
         .iter()
         .min_by_key(|finding| finding.id == ids::NOT_LISTED)?;
-    let mut text = language.finding(first);
+    // The details of a finding say what to do, which does not apply to ordinary history.
+    let mut text = match first.history {
+        true => language.brief_finding(&[FindingText::Full], first),
+        false => language.finding(first),
+    };
     if group.len() > 1 {
         let total = group
             .iter()

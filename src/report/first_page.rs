@@ -64,7 +64,9 @@ pub(super) fn write_first_page(
             figure.caption.clone(),
         ));
     }
-    write_warnings(report, summary, document);
+    if outcome.end.kind != EndKind::Unreadable {
+        write_warnings(report, summary, document);
+    }
     let notes = [method]
         .into_iter()
         .chain(outcome.shows_crash().then_some(keys::REPORT_COPIED));

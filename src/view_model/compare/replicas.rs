@@ -36,7 +36,10 @@ fn table_row(
         comparison.nodes.get(node)?.name.clone(),
         copy.start?.to_string(),
         copy.end?.to_string(),
-        copy.missing.to_string(),
+        // Copies that cannot be made equal have no common history from which to count.
+        log.repair
+            .refusal
+            .map_or(copy.missing.to_string(), |_| "–".to_owned()),
         copy.damaged.to_string(),
         state_of_copy(log, node, language).to_owned(),
     ])
@@ -45,7 +48,14 @@ fn table_row(
 /// Says what one node's copy of a log needs.
 pub(crate) fn state_of_copy(log: &ComparedLog, node: usize, language: Language) -> &'static str {
     let fix = log.nodes.get(node).map(|copy| copy.fix);
+    let repair = &log.repair;
+    let has_gap = repair.lost_tail > 0 || !repair.holes.is_empty();
     language.text(match fix.unwrap_or_default() {
+        ReplicaFix::None | ReplicaFix::Fetch | ReplicaFix::Repair if repair.refusal.is_some() => {
+            keys::REPLICAS_STATE_UNDECIDED
+        }
+        ReplicaFix::None if has_gap => keys::REPLICAS_STATE_LONGEST,
+        ReplicaFix::Fetch if repair.at_risk.is_some() => keys::REPLICAS_STATE_MUST_NOT_LEAD,
         ReplicaFix::None if node == log.leader => keys::REPLICAS_STATE_LEADER,
         ReplicaFix::None => keys::REPLICAS_STATE_COMPLETE,
         ReplicaFix::Fetch => keys::REPLICAS_STATE_FETCH,
