@@ -116,7 +116,7 @@ fn saved_picture(words: &ClusterWords<'_>, options: &ReportOptions) -> String {
         ("name", summary.headline.to_string()),
         ("count", about.join(" · ")),
     ];
-    heading.extend(key_lines(&summary.causes, language));
+    heading.extend(key_lines(&summary, summary.causes.len(), language));
     svg_file(
         &diagram::replicas::draw(comparison, language, WIDTH),
         &heading,

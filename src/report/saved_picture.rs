@@ -18,7 +18,7 @@ use crate::view_model::diagram::tracks::{self, TrackOptions};
 use crate::view_model::layout::lane_filter::QueueRowFilter;
 use crate::view_model::layout::timeline::TimelineLayout;
 use crate::view_model::results::startup_time::last_known_write;
-use crate::view_model::summary::{ListedCause, Summary, consequence, edited_notice, summary};
+use crate::view_model::summary::{CostLabels, Summary, consequence, edited_notice, summary};
 
 /// What a saved picture shows besides the tracks.
 #[derive(Clone, Copy, Default)]
@@ -106,6 +106,8 @@ fn draw(
     if picture.plans.is_none() {
         summary.headline = consequence(outcome, language);
         summary.pins.clear();
+        summary.steps.clear();
+        summary.other_costs = None;
     } else if picture.is_past {
         summary = summary.in_the_past(outcome, picture.plans, language);
     }
@@ -114,6 +116,11 @@ fn draw(
         for (cause, pin) in summary.causes.iter_mut().zip(&summary.pins) {
             cause.brief = Sentence::plain(pin.sites.first().map_or("", |site| &site.label));
         }
+        // The same holds for the steps, to which the advice to start after them would refer.
+        if summary.action == AdvisedAction::Start && !summary.only_starts() && !picture.is_past {
+            summary.headline = consequence(outcome, language);
+        }
+        summary.steps.clear();
     }
     let pins = Pins {
         all: &summary.pins,
@@ -138,14 +145,6 @@ pub(super) fn heading_lines(
         false => keys::PICTURE_TITLE,
     };
     let written = last_known_write(outcome, &Basis::of(outcome, picture.plans));
-    // A picture has no steps, to which the advice to start after them would refer.
-    let refers_to_steps =
-        summary.action == AdvisedAction::Start && !summary.only_starts() && !picture.is_past;
-    let headline = if refers_to_steps {
-        consequence(outcome, language)
-    } else {
-        summary.headline.clone()
-    };
     let facts = facts! {
         written = written.map(|ms| language.time_in_seconds(ms)).unwrap_or_default(),
         family = &outcome.broker.family,
@@ -156,24 +155,48 @@ pub(super) fn heading_lines(
     let edited = edited_notice(outcome, language).map(|it| ("name", it.to_string()));
     let lines = [
         ("title", language.plain(title, &facts)),
-        ("name", headline.to_string()),
+        ("name", summary.headline.to_string()),
         ("count", language.plain(keys::PICTURE_ABOUT, &facts)),
     ];
-    let pinned = summary.causes.get(..summary.pins.len());
-    let key = key_lines(pinned.unwrap_or(&summary.causes), language);
+    let key = key_lines(summary, summary.pins.len(), language);
     edited.into_iter().chain(lines).chain(key).collect()
 }
 
-/// Returns the lines that explain the pins: each problem, and below it both its costs.
-pub(super) fn key_lines(causes: &[ListedCause], language: Language) -> Vec<(&'static str, String)> {
-    let lines = (1usize..).zip(causes).flat_map(|(number, cause)| {
-        let [cost, after] = cause.costs.joined(language);
-        let cause = cause.short(language).to_string();
-        let facts = facts! { n = number, cause = cause, cost = cost, after = after };
-        [
-            ("key", language.plain(keys::PICTURE_KEY, &facts)),
-            ("count", language.plain(keys::PICTURE_COSTS, &facts)),
-        ]
-    });
-    lines.collect()
+/// Returns the lines below the heading: the first `pinned` problems with both their costs, what the
+/// startup costs apart from them, and the steps.
+pub(super) fn key_lines(
+    summary: &Summary,
+    pinned: usize,
+    language: Language,
+) -> Vec<(&'static str, String)> {
+    let costs = |key, costs: &CostLabels| {
+        let [cost, after] = costs.joined(language);
+        (
+            "count",
+            language.plain(key, &facts! { cost = cost, after = after }),
+        )
+    };
+    let mut lines = Vec::new();
+    for (number, cause) in (1usize..).zip(&summary.causes).take(pinned) {
+        let facts = facts! { n = number, cause = cause.short(language).to_string() };
+        lines.push(("key", language.plain(keys::PICTURE_KEY, &facts)));
+        lines.push(costs(keys::PICTURE_COSTS, &cause.costs));
+    }
+    let others = summary.other_costs.iter();
+    lines.extend(others.map(|others| costs(keys::PICTURE_OTHER_COSTS, others)));
+    if !summary.only_starts() {
+        let numbered = (1..).zip(&summary.steps).map(|(n, step): (usize, _)| {
+            language
+                .sentence(keys::OPTION_NUMBER, &facts! { n = n })
+                .then(step.title.clone())
+        });
+        let steps = numbered
+            .fold(Sentence::default(), Sentence::then)
+            .to_string();
+        lines.push((
+            "key",
+            language.plain(keys::PICTURE_STEPS, &facts! { steps = steps }),
+        ));
+    }
+    lines
 }
