@@ -192,9 +192,54 @@ fn the_retention_step_names_the_partitions_that_the_setting_does_not_keep() {
 #[test]
 fn each_step_has_a_cause_and_each_cause_its_cure() {
     let two_producers = operation("kafka-transaction-times-out", "");
-    assert_says(&two_producers, &["1 more is like it", "producer 2"]);
+    assert_says(
+        &two_producers,
+        &["1 more problem of this kind", "producer 2"],
+    );
     let two_causes = incident("rocketmq-three-gib-no-queues");
-    assert_says(&two_causes, &["The repair cures cause 2"]);
+    assert_says(&two_causes, &["The repair cures all of these"]);
     let nothing_to_export = screen(&operation("rocketmq-queue-gap", ""));
     assert!(!nothing_to_export.contains("export"), "{nothing_to_export}");
+}
+
+#[test]
+fn a_step_names_every_group_that_its_commands_reset() {
+    let store = operation("kafka-over-100-offsets", "");
+    let parts = [
+        "If it has replicas, compare all nodes",
+        "Do the same for g1, g2.",
+    ];
+    assert_says(&store, &parts);
+}
+
+#[test]
+fn only_absent_partitions_without_another_replica_need_a_backup() {
+    let parts = [
+        "restored 1 absent partition, scratch-0",
+        "can fetch 105 more",
+    ];
+    assert_says(&incident("kafka-replica-1-later"), &parts);
+}
+
+#[test]
+fn the_other_controllers_are_checked_before_the_start() {
+    let text = screen(&incident("kafka-one-of-two-dirs"));
+    assert!(text.find("other controllers").unwrap() < text.find("Start the broker.").unwrap());
+    assert_eq!(text.matches("other controllers").count(), 1, "{text}");
+}
+
+#[test]
+fn a_repair_that_assumes_other_nodes_does_not_declare_the_only_copy() {
+    let store = incident("rocketmq-dledger-bit-flipped");
+    assert!(!screen(&store).contains("--replicas 1"));
+    assert!(run_printed(&store, "repair").unwrap().status.success());
+}
+
+#[test]
+fn an_operator_without_the_metadata_directory_gets_one_answer() {
+    let text = screen(&Scratch::unpack("advice/operations/kafka-meta-dir-new-id"));
+    assert!(
+        text.contains("offers a rebuild") && !text.contains("new broker"),
+        "{text}"
+    );
 }

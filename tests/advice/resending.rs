@@ -1,5 +1,6 @@
 //! Producers are told to send again only what stays lost after the steps.
 
+use crate::support::cluster::Cluster;
 use crate::support::faults::{self, Change, Fault};
 use crate::support::incidents::{incident, json, operation};
 use crate::support::scratch::{Scratch, json_lines};
@@ -114,4 +115,40 @@ fn the_printed_export_has_the_messages_that_a_restarted_queue_no_longer_lists() 
     run_in_shell(export.unwrap(), store.folder.path());
     let exported = fs::read_to_string(store.folder.path().join("earlier.jsonl")).unwrap();
     assert_eq!(exported.lines().count(), 16);
+}
+
+#[test]
+fn a_commit_that_the_broker_will_abort_is_exported_before_the_start() {
+    let store = operation("kafka-transaction-times-out", "");
+    let text = screen(&store);
+    assert!(text.find("1. Export the records").unwrap() < text.find("2. Start the").unwrap());
+    for command in commands(&json(&store, "recover")) {
+        run_in_shell(command, store.folder.path());
+    }
+    let exported = fs::read_to_string(store.folder.path().join("aborted.jsonl")).unwrap();
+    let offsets = exported.lines().map(|line| {
+        let record: serde_json::Value = serde_json::from_str(line).unwrap();
+        record["offset"].as_i64().unwrap()
+    });
+    assert_eq!(Vec::from_iter(offsets), [24, 25]);
+}
+
+#[test]
+fn an_earlier_truncation_is_in_the_headline_and_is_sent_again_after_the_start() {
+    let text = screen(&incident("kafka-restarted-in-the-same-epoch"));
+    let (headline, rest) = text.split_once(" Cause ").unwrap();
+    assert!(
+        headline.contains("already lost records of payments-0"),
+        "{text}"
+    );
+    let steps = "2. Start the broker. 3. Have the producers send the truncated records";
+    assert!(rest.contains(steps), "{text}");
+}
+
+#[test]
+fn producers_are_told_when_the_part_that_no_node_has_was_written() {
+    let cluster = Cluster::unpack("rocketmq-dledger-shared-hole");
+    let text = cluster.expect("replicas", 1);
+    let times = "between 2027-01-02 15:19:04.054 UTC and 2027-01-02 15:19:07.721 UTC";
+    assert!(text.contains(times), "{text}");
 }

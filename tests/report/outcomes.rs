@@ -60,8 +60,13 @@ fn a_cluster_has_the_heading_and_the_outcomes_of_a_store() {
     let (missing, copied) = ("data-paint=\"unread\"", "data-paint=\"rebuilt\"");
     assert!(now.contains(missing) && !now.contains(copied));
     assert!(repaired.contains(copied) && !repaired.contains(missing));
-    for part in ["class=\"title\">3 Kafka nodes", ": Kafka ", " UTC"] {
-        assert!(svg.contains(part), "{part}");
+    for part in [
+        "class=\"title\">Crash of 3 Kafka nodes on 1",
+        "160 records damaged or missing, 512 more at risk",
+        ": Kafka ",
+        "Last write: ",
+    ] {
+        assert!(svg.replace('\u{a0}', " ").contains(part), "{part}");
     }
 }
 
@@ -86,4 +91,50 @@ fn a_copy_that_gives_up_its_fork_ends_where_the_others_do() {
         ends.iter().all(|end| (end - ends[0]).abs() < 8.0),
         "{ends:?}"
     );
+}
+
+/// Adds up the numbers that precede `label`.
+fn total(picture: &str, label: &str) -> u64 {
+    let parts = Vec::from_iter(picture.split(label));
+    let (_, counted) = parts.split_last().unwrap();
+    let last_number = |part: &&str| {
+        let digits = part.trim_end().rsplit(|c: char| !c.is_ascii_digit()).next();
+        digits.unwrap().parse::<u64>().unwrap()
+    };
+    counted.iter().map(last_number).sum()
+}
+
+#[test]
+fn the_counts_in_a_clusters_picture_add_up_to_its_title() {
+    let nodes = Scratch::unpack("cluster/kafka-all-short");
+    let svg = picture(&nodes, "store/n1 store/n2 store/n3");
+    let (now, repaired) = outcomes(&svg);
+    let totals = |part| ["at risk", "on no node"].map(|label| total(part, label));
+    assert_eq!([totals(now), totals(repaired)], [[512, 160], [0, 160]]);
+}
+
+#[test]
+fn a_problem_of_one_node_has_its_pin_in_the_clusters_picture() {
+    let svg = picture(
+        &incident("rocketmq-master-two-pages"),
+        "store/master store/slave --at 2026-12-26T17:00Z",
+    );
+    let (now, _) = outcomes(&svg);
+    for number in 1..=3 {
+        assert!(
+            now.contains(&format!("data-problem=\"{number}\"")),
+            "{number}"
+        );
+    }
+}
+
+#[test]
+fn a_picture_names_the_steps_and_calls_no_loss_what_is_fetched_or_deleted() {
+    let svg = picture(
+        &incident("kafka-one-of-two-dirs"),
+        "store --at 2026-12-26T13:45Z",
+    );
+    assert!(svg.contains("Advised steps: ") && svg.contains("Start the"));
+    assert!(svg.contains("Fetched again") && !svg.contains("not served"));
+    assert!(!svg.contains("offsets damaged or missing"));
 }
