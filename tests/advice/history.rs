@@ -131,7 +131,7 @@ fn an_intact_delay_offset_file_that_lags_needs_only_a_precaution() {
         let advice = advice(&store);
         assert_eq!(advice["action"], "start", "{advice}");
         assert!(says(&advice, "Repair the store, then start"), "{advice}");
-        assert!(says(&advice, "Correct config/delayOffset.json"), "{advice}");
+        assert!(says(&advice, "corrects delayOffset.json"), "{advice}");
     }
 }
 

@@ -243,3 +243,9 @@ fn an_operator_without_the_metadata_directory_gets_one_answer() {
         "{text}"
     );
 }
+
+#[test]
+fn an_empty_store_may_be_an_unmounted_volume() {
+    let store = incident("rocketmq-new-store-without-commitlog");
+    assert_says(&store, &["The store has no messages.", "check the mount"]);
+}

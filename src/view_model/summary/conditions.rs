@@ -2,7 +2,7 @@
 
 use super::headline::is_only_unsimulated;
 use super::{SummaryContext, basis, join_sentences};
-use crate::advice::AdvisedStep;
+use crate::advice::{AdvisedStep, Headline};
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
 use crate::model::effect::Cure;
@@ -42,11 +42,20 @@ pub(super) fn advice_conditions(context: &SummaryContext<'_>) -> Vec<Sentence> {
     conditions.extend(other_repairs(context));
     conditions.extend(basis::disk_caveat(context));
     conditions.extend(basis::doubts(context));
+    conditions.extend(empty_store_caveat(context));
     conditions.extend(untested_version_caveat(context));
     conditions.extend(basis::version_caveat(context));
     conditions.extend(basis::unflushed_caveat(context));
     conditions.retain(|condition| !condition.is_empty());
     conditions
+}
+
+/// An unmounted volume looks like a new RocketMQ store. Kafka has a finding for that.
+fn empty_store_caveat(context: &SummaryContext<'_>) -> Option<Sentence> {
+    let outcome = context.outcome;
+    let is_clear = matches!(context.diagnosis.headline(), Headline::AllClear(_));
+    (is_clear && outcome.ledger.total.bytes == 0 && !outcome.broker.has_partitions())
+        .then(|| context.text(keys::SUMMARY_MAYBE_UNMOUNTED))
 }
 
 /// Names a repair that could not be verified, and says why lost metadata cannot be rebuilt.

@@ -128,8 +128,7 @@ impl StepWords<'_> {
                 Remedy::OtherInput | Remedy::RemoveObstacle | Remedy::Unblock,
                 ..,
             ] => self.without_plans(),
-            [Remedy::Repair { plan }, ..] => self.repair(*plan),
-            [Remedy::Offer { plan, .. }, ..] => self.offer(*plan),
+            [Remedy::Repair { plan } | Remedy::Offer { plan, .. }, ..] => self.repair(*plan),
             [Remedy::Export, ..] => {
                 let options = ["--lost", "-o lost.jsonl"];
                 let mut questions = context.diagnosis.questions().iter();
@@ -322,24 +321,6 @@ impl StepWords<'_> {
                 step.with_reason(context.count_sentence(keys::FIX_REPAIR_SAVES, saved))
             }
             (None, _) => step,
-        }
-    }
-
-    /// Returns a plan that only corrects offsets. Its own instructions say what it does.
-    fn offer(&self, plan: usize) -> DescribedStep {
-        let context = self.context;
-        let repairs = context
-            .plans
-            .get(plan)
-            .into_iter()
-            .flat_map(|it| &it.remedies);
-        let orders = repairs.map(|repair| plans::repair_instruction(repair, context.language));
-        let order = join_sentences(orders).unwrap_or_default();
-        let command = Some(self.repair_command(plan));
-        let named = worded_with_command(context, keys::FIX_OFFER, facts! {}, command);
-        DescribedStep {
-            in_prose: order.clone().then(named.in_prose),
-            ..step(order, Vec::new(), named.commands)
         }
     }
 
