@@ -213,15 +213,6 @@ fn a_step_names_every_group_that_its_commands_reset() {
 }
 
 #[test]
-fn only_absent_partitions_without_another_replica_need_a_backup() {
-    let parts = [
-        "restored 1 absent partition, scratch-0",
-        "can fetch 105 more",
-    ];
-    assert_says(&incident("kafka-replica-1-later"), &parts);
-}
-
-#[test]
 fn the_other_controllers_are_checked_before_the_start() {
     let text = screen(&incident("kafka-one-of-two-dirs"));
     assert!(text.find("other controllers").unwrap() < text.find("Start the broker.").unwrap());

@@ -27,7 +27,7 @@ fn a_repair_that_leaves_a_tail_uncopied_asks_for_the_joining_segment_each_time()
         let text = printed(&output);
         assert_eq!(output.status.code(), Some(1), "{output:?}");
         assert!(
-            text.contains("before orders-0/00000000000000000436.log"),
+            text.contains("up to orders-0/00000000000000000436.log"),
             "{text}"
         );
         assert!(

@@ -103,7 +103,8 @@ fn a_redacted_report_explains_the_problem_of_one_node() {
         "{text}"
     );
     assert!(
-        text.starts_with("# 3 RocketMQ nodes") && text.contains("Do not start any node yet"),
+        text.starts_with("# Crash of 3 RocketMQ nodes")
+            && text.contains("Do not start any node yet"),
         "{text}"
     );
 }

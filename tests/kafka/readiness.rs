@@ -93,7 +93,10 @@ fn absent_partitions_need_no_backup_if_other_replicas_are_in_sync() {
     let store = Scratch::unpack("incidents/kafka-replica-1-intact");
     assert_says(
         &store,
-        &["restored 106 absent partitions, such as scratch-0"],
+        &[
+            "restored 1 absent partition, scratch-0",
+            "can fetch 105 more",
+        ],
     );
 }
 

@@ -67,7 +67,7 @@ fn retention_hides_no_loss_and_takes_one_step() {
 fn a_precaution_is_not_credited_with_a_harm_that_remains() {
     let text = first_page(&operation("kafka-stray-written", ""));
     assert!(
-        text.contains("| Records not served | Not simulated |"),
+        text.contains("| Records not served | Depends on the step |"),
         "{text}"
     );
     assert!(!text.contains("loses no record"), "{text}");
@@ -93,8 +93,8 @@ fn timed_messages_are_counted_alike_after_weeks_of_downtime() {
 #[test]
 fn offsets_are_reset_before_messages_are_sent_again() {
     let text = first_page(&operation("rocketmq-mqadmin-5.1.4", ""));
-    let [reset, resend] =
-        ["set its committed offsets", "Resend what"].map(|step| text.find(step).unwrap());
+    let [reset, resend] = ["set its committed offsets", "send again what they sent"]
+        .map(|step| text.find(step).unwrap());
     assert!(reset < resend, "{text}");
 }
 
@@ -127,7 +127,7 @@ fn a_cost_says_what_is_exported_missing_or_not_simulated() {
             "kafka-segments-gone",
             "| Records may be missed | Depends on the restore |",
         ),
-        ("kafka-zk-under-kraft", "| Not simulated |"),
+        ("kafka-zk-under-kraft", "| Depends on the step |"),
     ] {
         let text = first_page(&operation(name, ""));
         assert!(text.contains(costs), "{name}: {text}");

@@ -10,8 +10,7 @@ use crate::contents::loss_map::{DiagramRowLosses, LossClass};
 use crate::decode::num::long_of;
 use crate::model::replay::map::{MapFile, StoreStateAtStep};
 use crate::model::result::amount::BeforeAfter;
-use crate::model::result::partition::PartitionFate;
-use crate::model::scope::partition_folder;
+use crate::model::result::partition::{PartitionFate, PartitionVerdict};
 use crate::view_model::layout::timeline::interpolate;
 
 const TRUNCATED: Paint = Paint::Loss(LossClass::Truncated);
@@ -215,8 +214,8 @@ impl<'p> PartitionLog<'p> {
     /// Returns the offsets between the end of the log and what its checkpoints have stored.
     fn missing_records(&self) -> Option<PaintedRange> {
         // A folder that is marked for deletion shares the checkpoints of its successor.
-        partition_folder(self.name)?;
-        let (fate, end) = self.fate.zip(self.log_end_offset())?;
+        let fate = (self.fate).filter(|it| it.verdict != PartitionVerdict::ToDelete)?;
+        let end = self.log_end_offset()?;
         let stored = fate.high_watermark.before.max(fate.recovery_point.before)?;
         (end < stored).then(|| PaintedRange::new(end, stored, DESTROYED))
     }
