@@ -35,6 +35,14 @@ fn a_store_has_both_outcomes_under_the_same_placeholders() {
 }
 
 #[test]
+fn records_that_a_repair_hides_count_in_the_picture_as_in_the_text() {
+    let store = Scratch::unpack("advice/problems/kafka-power-cut");
+    let svg = picture(&store, "store --broker kafka-4.1.1").replace('\u{a0}', " ");
+    assert!(svg.contains("After the advised steps: 71 lost"));
+    assert!(outcomes(&svg).1.contains("data-lost=\"71\""));
+}
+
+#[test]
 fn fillers_take_the_place_of_the_damage_after_the_repair() {
     let svg = picture(
         &Scratch::unpack("advice/operations/rocketmq-filler-under-timer"),
