@@ -128,7 +128,8 @@ impl StepWords<'_> {
                 Remedy::OtherInput | Remedy::RemoveObstacle | Remedy::Unblock,
                 ..,
             ] => self.without_plans(),
-            [Remedy::Repair { plan } | Remedy::Offer { plan, .. }, ..] => self.repair(*plan),
+            [Remedy::Repair { plan }, ..] => self.repair(*plan),
+            [Remedy::Offer { plan, .. }, ..] => self.offer(*plan),
             [Remedy::Export, ..] => {
                 let options = ["--lost", "-o lost.jsonl"];
                 let mut questions = context.diagnosis.questions().iter();
@@ -287,10 +288,7 @@ impl StepWords<'_> {
 
     fn repair(&self, plan: usize) -> DescribedStep {
         let (context, diagnosis) = (self.context, self.context.diagnosis);
-        let command = Some(self.repair_command(plan));
-        let mut step = worded_with_command(context, keys::FIX_REPAIR, facts! {}, command);
-        step.detail = self.changes_of(plan);
-        step.sentence = step.sentence.then(step.detail.clone());
+        let mut step = self.repair_order(plan);
         let lost = |plan: Option<&Plan>| plan?.expect.user_lost();
         let losses = lost(context.unrepaired).zip(lost(context.plans.get(plan)));
         match (diagnosis.advised(), losses) {
@@ -322,6 +320,21 @@ impl StepWords<'_> {
             }
             (None, _) => step,
         }
+    }
+
+    /// Returns a plan that only corrects offsets. It saves no message, so its changes are its reason.
+    fn offer(&self, plan: usize) -> DescribedStep {
+        let mut step = self.repair_order(plan);
+        step.in_prose = step.in_prose.then(step.detail.clone());
+        step
+    }
+
+    fn repair_order(&self, plan: usize) -> DescribedStep {
+        let command = Some(self.repair_command(plan));
+        let mut step = worded_with_command(self.context, keys::FIX_REPAIR, facts! {}, command);
+        step.detail = self.changes_of(plan);
+        step.sentence = step.sentence.then(step.detail.clone());
+        step
     }
 
     fn repair_command(&self, plan: usize) -> ShellCommand {
