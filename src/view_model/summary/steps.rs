@@ -322,7 +322,7 @@ impl StepWords<'_> {
         }
     }
 
-    /// Returns a plan that only corrects offsets. It saves no message, so its changes are its reason.
+    /// Returns a plan that only corrects offsets, with its changes as the reason.
     fn offer(&self, plan: usize) -> DescribedStep {
         let mut step = self.repair_order(plan);
         step.in_prose = step.in_prose.then(step.detail.clone());
