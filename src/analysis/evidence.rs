@@ -35,8 +35,7 @@ impl Analysis {
             let evidence = self.evidence_for_output(false, progress)?;
             return Ok(PackedCapsule::redacted(self.store(), evidence, created_ms));
         }
-        let outcome = &self.startup(progress)?.outcome;
-        let checksums = Checksums::choose(self.store(), outcome, self.scope.whole_log);
+        let checksums = self.capsule_checksums(progress)?;
         let evidence = self.evidence_for_output(checksums == Checksums::EntireFiles, progress)?;
         Ok(PackedCapsule::named(
             self.store(),
@@ -44,6 +43,15 @@ impl Analysis {
             created_ms,
             checksums,
         )?)
+    }
+
+    pub(crate) fn capsule_checksums(
+        &self,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Checksums, SimulationError> {
+        let outcome = &self.startup(progress)?.outcome;
+        let reads_entire_log = self.scope.whole_log;
+        Ok(Checksums::choose(self.store(), outcome, reads_entire_log))
     }
 
     /// Like [`Self::evidence`], but computes the files' checksums only for an output that shows

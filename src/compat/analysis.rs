@@ -4,6 +4,26 @@ pub use crate::course::simulation::simulate_figure;
 pub use collected::{collect_evidence, collect_evidence_in_scope};
 pub use recorded::{assess_and_record_advice, try_other_releases};
 
+mod capsule {
+    use crate::analysis::Analysis;
+    use crate::capsule::checksums::Checksums;
+    use crate::evidence::Evidence;
+    use crate::lab::SimulationError;
+    use crate::model::Progress;
+
+    #[doc(hidden)]
+    impl Analysis {
+        pub fn evidence_for_capsule(
+            &mut self,
+            with_names: bool,
+            progress: &mut dyn FnMut(Progress),
+        ) -> Result<Evidence, SimulationError> {
+            let hashes = with_names && self.capsule_checksums(progress)? == Checksums::EntireFiles;
+            self.evidence_for_output(hashes, progress)
+        }
+    }
+}
+
 mod guard {
     use crate::advice::GuardVerdict;
     use crate::analysis::Analysis;
