@@ -73,6 +73,7 @@ fn a_cluster_has_the_heading_and_the_outcomes_of_a_store() {
         "160 records damaged or missing, 512 more at risk",
         ": Kafka ",
         "Last write: ",
+        " UTC",
     ] {
         assert!(svg.replace('\u{a0}', " ").contains(part), "{part}");
     }
