@@ -231,7 +231,7 @@ fn describe_causes(context: &SummaryContext<'_>, problems: &[&Problem]) -> Sente
     if !others.is_empty() {
         return cause.then(others);
     }
-    // Findings with one subject are told apart by their files, or else only counted.
+    // These findings share a name, so the text lists their other files, or else counts them.
     let findings = problems.iter().flat_map(|problem| &problem.findings);
     let alike = findings.filter(|it| it.id == first.id() && it.is_serious() && !it.is_item());
     let alike = alike.filter(|it| !it.is_after_repair()).skip(1);
