@@ -3,17 +3,14 @@
 use super::{Analysis, Answers};
 use crate::broker::repaired_copy::CopyLayout;
 use crate::broker::{BadRequest, RecoveryOptions};
-use crate::collections::SortedMap;
-use crate::contents::loss_map::LossMap;
 use crate::contents::loss_table::LossTable;
 use crate::contents::repaired::RepairedStartup;
 use crate::input::{self, OpenedStore};
 use crate::lab::{SimulationError, options_with_setting_edits};
+use crate::model::Progress;
 use crate::model::edit::{self, Edit};
 use crate::model::result::outcome::{Fate, FileFate};
 use crate::model::result::plan::Plan;
-use crate::model::result::problem::Problem;
-use crate::model::{Outcome, Progress};
 use crate::operations;
 use crate::planner::assessment::visit_losses;
 use crate::planner::with_folders_moved_back;
@@ -133,8 +130,7 @@ impl Analysis {
         if !self.opened.has_all_bytes() || !self.options.has_no_store_edits() {
             return Ok(None);
         }
-        let diagnosis = self.diagnosis(progress)?;
-        if !diagnosis.advises_repair() {
+        if !self.diagnosis(progress)?.advises_repair() {
             return Ok(None);
         }
         let repaired = self.after_repair(progress)?;
@@ -145,7 +141,6 @@ impl Analysis {
         outcome.losses = visit_losses(baseline, startup, options, visit, progress)?;
         let mut losses = table.map;
         repaired.complete_map(&mut losses)?;
-        count_unlisted(&mut losses, diagnosis.problems(), &outcome);
         Ok(Some(RepairedStartup { outcome, losses }))
     }
 
@@ -195,22 +190,5 @@ impl Analysis {
             }
         }
         Ok(ranges)
-    }
-}
-
-/// Raises the count of each partition to what its problems still lose after the advised steps. That
-/// includes records that no list has, such as those of a transaction whose marker is destroyed.
-fn count_unlisted(losses: &mut LossMap, problems: &[Problem], outcome: &Outcome) {
-    let mut stated: SortedMap<StorePath, u64> = SortedMap::new();
-    for problem in problems {
-        if let (Some(log), Some(lost)) = (problem.log(outcome), problem.lost_as_advised()) {
-            let sum = stated.entry(log).or_default();
-            *sum = sum.saturating_add(lost);
-        }
-    }
-    for (log, lost) in stated {
-        if let Some(row) = losses.rows.get_mut(log.as_str()) {
-            row.user = row.user.max(lost);
-        }
     }
 }

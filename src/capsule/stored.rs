@@ -13,7 +13,11 @@ use serde::de::DeserializeOwned;
 use serde_transcode::Transcoder;
 
 /// The migration at index `n` turns version `n + 1` into version `n + 2`.
-const MIGRATIONS: [Migration; 2] = [drop_fake_clean_shutdown_plans, state_scopes_of_findings];
+const MIGRATIONS: [Migration; 3] = [
+    drop_fake_clean_shutdown_plans,
+    state_scopes_of_findings,
+    count_hidden_records_as_losses,
+];
 
 type Migration = fn(&mut Value) -> Result<(), EvidenceError>;
 
@@ -82,6 +86,21 @@ fn field_of_map<'v>(map: &'v Value, name: &str) -> Option<&'v Value> {
     fields.find_map(|(key, value)| (key.as_str() == Some(name)).then_some(value))
 }
 
+fn field_of_map_mut<'v>(map: &'v mut Value, name: &str) -> Option<&'v mut Value> {
+    let Value::Map(fields) = map else {
+        return None;
+    };
+    let mut fields = fields.iter_mut();
+    fields.find_map(|(key, value)| (key.as_str() == Some(name)).then_some(value))
+}
+
+fn plans_of(evidence: &mut Value) -> Option<&mut Vec<Value>> {
+    match field_of_map_mut(evidence, "plans")? {
+        Value::Array(plans) => Some(plans),
+        _ => None,
+    }
+}
+
 /// Removes the repair plans that fake a clean shutdown of Kafka. Format version 1 could contain
 /// them. They are unsafe, because retention deletes live data after such a repair.
 fn drop_fake_clean_shutdown_plans(evidence: &mut Value) -> Result<(), EvidenceError> {
@@ -89,16 +108,11 @@ fn drop_fake_clean_shutdown_plans(evidence: &mut Value) -> Result<(), EvidenceEr
         let id = field_of_map(remedy, "id").and_then(Value::as_str);
         matches!(id, Some("flag-there" | "stopped-there"))
     };
-    let Value::Map(fields) = evidence else {
-        return Ok(());
-    };
-    for (name, value) in fields {
-        if let (Some("plans"), Value::Array(plans)) = (name.as_str(), value) {
-            plans.retain(|plan| {
-                let remedies = field_of_map(plan, "remedies").and_then(Value::as_array);
-                !remedies.into_iter().flatten().any(is_withdrawn)
-            });
-        }
+    if let Some(plans) = plans_of(evidence) {
+        plans.retain(|plan| {
+            let remedies = field_of_map(plan, "remedies").and_then(Value::as_array);
+            !remedies.into_iter().flatten().any(is_withdrawn)
+        });
     }
     Ok(())
 }
@@ -122,5 +136,55 @@ fn state_scopes_of_findings(value: &mut Value) -> Result<(), EvidenceError> {
             .iter_mut()
             .try_for_each(|(_, field)| state_scopes_of_findings(field)),
         _ => Ok(()),
+    }
+}
+
+/// Adds the records that a destroyed commit marker hides to each plan's losses. Version 3 counted
+/// them only among the side effects.
+fn count_hidden_records_as_losses(evidence: &mut Value) -> Result<(), EvidenceError> {
+    let plans = plans_of(evidence).into_iter().flatten();
+    for expected in plans.filter_map(|plan| field_of_map_mut(plan, "expect")) {
+        let effects = field_of_map(expected, "effects");
+        let hidden = effects.and_then(|effects| field_of_map(effects, "committedHidden")?.as_u64());
+        let Some((hidden, losses)) = hidden.zip(field_of_map_mut(expected, "losses")) else {
+            continue;
+        };
+        for name in ["unreachable", "readable"] {
+            if let Some(count) = field_of_map_mut(losses, name) {
+                *count = count.as_u64().unwrap_or(0).saturating_add(hidden).into();
+            }
+        }
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::model::result::effects::StartupSideEffects;
+    use crate::model::result::losses::LossCount;
+    use crate::model::result::plan::ExpectedPlanResult;
+
+    #[test]
+    fn a_plan_of_version_3_keeps_its_total_of_lost_records() {
+        let stored = ExpectedPlanResult {
+            losses: Some(LossCount {
+                gone: 110,
+                ..LossCount::default()
+            }),
+            effects: Some(StartupSideEffects {
+                committed_hidden: 8,
+                ..StartupSideEffects::default()
+            }),
+            ..ExpectedPlanResult::default()
+        };
+        let evidence = serde_json::json!({ "plans": [{ "expect": stored }] });
+        let bytes = rmp_serde::to_vec_named(&evidence).unwrap();
+        let mut evidence = rmpv::decode::read_value(&mut bytes.as_slice()).unwrap();
+        count_hidden_records_as_losses(&mut evidence).unwrap();
+        let plan = &plans_of(&mut evidence).unwrap()[0];
+        let migrated: ExpectedPlanResult =
+            from_value(field_of_map(plan, "expect").unwrap()).unwrap();
+        assert_eq!(migrated.user_lost(), Some(118));
     }
 }

@@ -130,7 +130,7 @@ fn losses_without_row(name: &str, store: &Scratch) -> u64 {
     let analysis = analyse(name, store, false);
     let plans = analysis.plans(&mut drop).unwrap();
     let effects = plans.iter().find_map(|plan| plan.expect.effects).unwrap();
-    effects.uncounted_losses + effects.committed_hidden
+    effects.uncounted_losses
 }
 
 /// Returns the problems that `store` has and `healthy` has not.

@@ -17,13 +17,9 @@ use crate::view_model::results::reconcile::unrepaired;
 /// messages for good.
 pub fn total_of_lost_column(outcome: &Outcome, plans: &[Plan]) -> Option<u64> {
     let (losses, effects) = outcome.losses.zip(unrepaired(plans)?.effects)?;
-    let others = [
-        losses.refetched,
-        effects.unlisted_losses(),
-        effects.uncounted_losses,
-    ];
+    let others = [losses.refetched, effects.uncounted_losses];
     let needs_more = plans.first()?.prerequisite.is_some();
-    let is_exact = others == [0; 3]
+    let is_exact = others == [0; 2]
         && outcome.end.kind == EndKind::Started
         && !outcome.is_limited()
         && !needs_more;

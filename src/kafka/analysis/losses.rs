@@ -59,6 +59,10 @@ pub fn losses(
 /// The lowest and the highest committed offset of all groups, by the partition's folder.
 pub(crate) type CommittedOffsetRanges = SortedMap<String, RangeInclusive<i64>>;
 
+/// The offsets between which a producer's transactional records count as aborted although they
+/// were, or may have been, committed, by producer ID.
+type HiddenRecords = SortedMap<i64, OffsetSet>;
+
 /// The problems that consumers have after startup apart from lost records: getting stuck, and wrong
 /// transaction outcomes.
 #[derive(Default)]
@@ -77,8 +81,7 @@ pub(crate) struct ConsumerVisibleProblems {
     /// The places at which a compacted log has lost at least one user record, and the files cannot
     /// show how many.
     pub uncounted: Vec<Location>,
-    /// One lost record for each of those places and for such damage in the broker's own topics, and
-    /// the committed records that consumers do not receive.
+    /// One lost record for each of those places and for such damage in the broker's own topics.
     pub unlisted: Vec<Loss>,
     /// The destroyed ranges of compacted logs that a follower keeps, each as a loss at its first
     /// possible offset.
@@ -100,14 +103,15 @@ impl ConsumerVisibleProblems {
 
     /// Counts the transactions whose outcome differs from what the transaction `index` says after
     /// startup, and adds notes about the first few. Only the stable offsets count, because
-    /// `read_committed` consumers read no others.
+    /// `read_committed` consumers read no others. Returns the records that the index wrongly hides.
     fn record_changed_transaction_outcomes(
         &mut self,
         history: &TransactionHistory,
         partition: &ServedPartition,
         index: &[AbortedTxn],
-    ) {
+    ) -> HiddenRecords {
         const MAX_FINDINGS: usize = 10;
+        let mut hidden = HiddenRecords::new();
         let mut aborted_by_producer: SortedMap<i64, OffsetSet> = SortedMap::new();
         for txn in index {
             let offsets = aborted_by_producer.entry(txn.producer_id).or_default();
@@ -134,7 +138,8 @@ impl ConsumerVisibleProblems {
                 }
                 TransactionOutcome::Committed | TransactionOutcome::Unknown if is_hidden => {
                     self.committed_hidden = self.committed_hidden.saturating_add(span.records);
-                    self.unlisted.extend(hidden_records(partition, span));
+                    let offsets = hidden.entry(span.producer).or_default();
+                    offsets.add(span.first, span.last);
                     if self.notes.len() < MAX_FINDINGS {
                         let id = ids::PLAN_HIDES_TRANSACTION;
                         self.notes.push(transaction_note(id, &partition.dir, span));
@@ -144,6 +149,7 @@ impl ConsumerVisibleProblems {
             }
             self.transactions_changed = self.transactions_changed.saturating_add(1);
         }
+        hidden
     }
 }
 
@@ -157,21 +163,6 @@ fn note_about_places(id: &str, places: &[Location]) -> Option<Finding> {
         Some(place.clone()),
         facts,
     ))
-}
-
-/// Returns the records of a transaction that consumers do not receive.
-fn hidden_records(partition: &ServedPartition, span: &TransactionSpan) -> Option<Loss> {
-    let slot = Slot::Partition {
-        partition: partition.name.partition,
-        offset: span.last,
-    };
-    Some(Loss {
-        fate: LossFate::Unreachable,
-        readable: true,
-        more: span.records.checked_sub(1)?,
-        place: Some(Location::whole(&partition.dir, 0)),
-        ..Loss::bare(partition.name.topic.clone(), slot)
-    })
 }
 
 fn transaction_note(id: &str, dir: &StorePath, span: &TransactionSpan) -> Finding {
@@ -277,7 +268,7 @@ impl LossScan<'_> {
             read_mode,
             &self.coordinator,
         )?;
-        let delivered = self.consume(&mut served, &runs, &history)?;
+        let (delivered, hidden) = self.consume(&mut served, &runs, &history)?;
         let mut collector = LossCollector {
             segments: &segments,
             broker: &self.broker,
@@ -287,6 +278,7 @@ impl LossScan<'_> {
             accounted_for: delivered.offsets,
             markers: delivered.markers,
             blocked: delivered.blocked,
+            hidden,
             uncounted: &mut self.problems.uncounted,
             unlisted: &mut self.problems.unlisted,
             kept_by_followers: &mut self.problems.kept_by_followers,
@@ -322,9 +314,9 @@ impl LossScan<'_> {
         served: &mut ServedPartition,
         runs: &[ConsecutiveBatches],
         history: &TransactionHistory,
-    ) -> Result<DeliveredOffsets, ReadError> {
+    ) -> Result<(DeliveredOffsets, HiddenRecords), ReadError> {
         if served.is_stray {
-            return Ok(DeliveredOffsets::default());
+            return Ok(Default::default());
         }
         let mut intact = OffsetSet::default();
         for run in runs {
@@ -336,12 +328,14 @@ impl LossScan<'_> {
         if !delivered.blocked.is_empty() {
             self.problems.blocked_partitions.insert(served.dir.clone());
         }
-        if history.has_transactions() {
-            let index = read_aborted_transactions(&self.recovered, &served.dir)?;
-            self.problems
-                .record_changed_transaction_outcomes(history, served, &index);
+        if !history.has_transactions() {
+            return Ok((delivered, HiddenRecords::new()));
         }
-        Ok(delivered)
+        let index = read_aborted_transactions(&self.recovered, &served.dir)?;
+        let hidden = self
+            .problems
+            .record_changed_transaction_outcomes(history, served, &index);
+        Ok((delivered, hidden))
     }
 }
 
@@ -409,6 +403,8 @@ struct LossCollector<'a, 's> {
     /// The offsets at which a consumer receives a transaction marker.
     markers: OffsetSet,
     blocked: OffsetSet,
+    /// Of the delivered records, those that `read_committed` consumers skip.
+    hidden: HiddenRecords,
     uncounted: &'a mut Vec<Location>,
     unlisted: &'a mut Vec<Loss>,
     kept_by_followers: &'a mut Vec<Loss>,
@@ -433,18 +429,31 @@ impl LossCollector<'_, '_> {
         };
         for run in runs {
             let first = run.first_range.first.max(log_start);
-            if self.has_its_markers_again(&run.first_range)
-                || self
-                    .accounted_for
-                    .missing_ranges(first, run.last)
-                    .is_empty()
-            {
+            let is_delivered = self.accounted_for.first_missing_from(first) > run.last;
+            let may_be_hidden = run.has_transactions && !self.hidden.is_empty();
+            if self.has_its_markers_again(&run.first_range) || is_delivered && !may_be_hidden {
                 continue;
             }
             for range in run.ranges(self.segments, self.broker.policy.read_mode) {
                 let range = range?;
-                self.report_undelivered(&range, range.first.max(log_start))?;
+                let from = range.first.max(log_start);
+                self.report_if_hidden(&range, from)?;
+                self.report_undelivered(&range, from)?;
             }
+        }
+        Ok(())
+    }
+
+    /// Reports a delivered batch whose transaction wrongly counts as aborted.
+    fn report_if_hidden(&mut self, range: &KnownOffsetRange, from: i64) -> Result<(), ReadError> {
+        let OffsetEvidence::Batch(path, batch) = &range.evidence else {
+            return Ok(());
+        };
+        let producer = batch.header.producer_id().ok();
+        let offsets = producer.and_then(|producer| self.hidden.get(&producer));
+        let is_hidden = batch.is_transactional() && offsets.is_some_and(|it| it.contains(from));
+        if is_hidden && self.accounted_for.contains(from) {
+            self.report_lost_batch_records(from..=range.last, path, batch, None)?;
         }
         Ok(())
     }

@@ -13,7 +13,7 @@ pub struct StartupSideEffects {
     /// Records of aborted transactions that `read_committed` consumers receive.
     pub aborted_delivered: u64,
     /// Records that `read_committed` consumers no longer receive although their transaction was, or
-    /// may have been, committed.
+    /// may have been, committed. They are among the listed losses.
     pub committed_hidden: u64,
     /// Transactions that the broker will never complete, or that block the completion of others.
     pub transactions_stuck: u64,
@@ -38,12 +38,6 @@ pub struct StartupSideEffects {
 }
 
 impl StartupSideEffects {
-    /// Returns the least number of user messages that applications lose in addition to those that
-    /// are listed as lost.
-    pub(crate) fn unlisted_losses(&self) -> u64 {
-        self.committed_hidden.saturating_add(self.uncounted_losses)
-    }
-
     /// Returns the number of transactions that are stuck or changed.
     pub fn transactions_affected(&self) -> u64 {
         self.transactions_stuck

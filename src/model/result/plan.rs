@@ -406,11 +406,11 @@ impl ExpectedPlanResult {
     /// another replica sends again. It is a lower bound if there are
     /// [`StartupSideEffects::uncounted_losses`].
     pub fn user_lost(&self) -> Option<u64> {
-        let hidden = self.effects.map_or(0, |effects| effects.unlisted_losses());
+        let unlisted = self.effects.map_or(0, |effects| effects.uncounted_losses);
         Some(
             self.losses?
                 .permanently_lost_user_messages()
-                .saturating_add(hidden),
+                .saturating_add(unlisted),
         )
     }
 

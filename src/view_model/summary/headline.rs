@@ -520,8 +520,7 @@ fn with_losses(context: &SummaryContext<'_>, key: &str, only_altered: &str) -> S
 /// truncated by recovery, or lost in another way.
 fn lost_messages_key(context: &SummaryContext<'_>) -> &'static str {
     let losses = context.losses;
-    let effects = context.unrepaired.and_then(|plan| plan.expect.effects);
-    if losses.readable == 0 && effects.is_none_or(|effects| effects.committed_hidden == 0) {
+    if losses.readable == 0 {
         keys::SUMMARY_WAIT_MISSING
     } else if is_mostly_truncated(losses) {
         keys::SUMMARY_WAIT_DISCARDS

@@ -107,7 +107,7 @@ pub(super) fn impact_counts(
     let effects = effects.unwrap_or_default();
     let mut counts = Vec::new();
     // The listed losses need a row only if the headline's total also includes unlisted ones.
-    if effects.unlisted_losses() > 0 {
+    if effects.uncounted_losses > 0 {
         counts.push((keys::NUMBER_LISTED, losses.permanently_lost_user_messages()));
     }
     counts.extend([
