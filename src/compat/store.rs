@@ -197,9 +197,6 @@ mod window {
         pub fn along(file: &'f dyn ReadAt, files: usize) -> Self {
             Self::with_share_of_memory_budget(file, files)
         }
-        pub fn reuse_for<'g>(self, file: &'g dyn ReadAt) -> ReadWindow<'g> {
-            ReadWindow::scan(file)
-        }
         pub fn over<'g>(self, file: &'g dyn ReadAt) -> ReadWindow<'g> {
             self.reuse_for(file)
         }
