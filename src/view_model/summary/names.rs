@@ -38,8 +38,18 @@ pub(super) fn same_applies_to<'n>(
     names: impl Iterator<Item = &'n str>,
     language: Language,
 ) -> Sentence {
+    name_the_others(keys::CAUSE_SAME, sentence, names, language)
+}
+
+/// Returns the text `key` with those of `names` that `sentence` does not mention.
+pub(super) fn name_the_others<'n>(
+    key: &str,
+    sentence: &Sentence,
+    names: impl Iterator<Item = &'n str>,
+    language: Language,
+) -> Sentence {
     let names = list_names(names.filter(|name| !mentions(sentence, name)), language);
-    language.sentence(keys::CAUSE_SAME, &facts! { names = names })
+    language.sentence(key, &facts! { names = names })
 }
 
 /// Returns the name of what a finding is about.

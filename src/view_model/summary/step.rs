@@ -2,7 +2,7 @@
 
 use super::commands::{broker_commands, has_command};
 use super::invocation::{AS_ONLY_COPY, ShellCommand};
-use super::names::{list_names, mentions, subject_of};
+use super::names::{name_the_others, subject_of};
 use crate::collections::SortedSet;
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
@@ -121,16 +121,12 @@ pub(super) fn steps_for_kind(findings: &[&Finding], language: Language) -> Vec<D
         }
     }
     let last = steps.pop().map(|last| {
-        let others = others
-            .into_iter()
-            .filter(|it| !mentions(&last.sentence, it));
-        let names = list_names(others, language);
+        let others = name_the_others(keys::FIX_SAME, &last.sentence, others.into_iter(), language);
         let subjects = SortedSet::from_iter(findings.iter().map(|it| subject_of(it)));
         let commanded = findings
             .iter()
             .filter(|it| has_command(it) && !it.is_after_repair());
         let has_more = SortedSet::from_iter(commanded.map(|it| &it.scopes)).len() > subjects.len();
-        let others = language.sentence(keys::FIX_SAME, &facts! { names = names });
         let scope = has_more.then(|| language.sentence(keys::FIX_COMMANDS_COVER, &facts! {}));
         DescribedStep {
             commands: broker_commands(findings.iter().copied()),
