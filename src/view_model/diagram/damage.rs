@@ -77,6 +77,8 @@ pub(super) fn describe(input: &DiagramInput<'_>, range: &DamagedRange) -> String
     let what = name(input, range);
     let key = match (range.destroyed, range.is_lower_bound) {
         (0, _) => return what,
+        // Where the data is missing, the messages are too, and the Lost column counts them.
+        _ if range.kind.is_none() && range.bytes == 0 => return what,
         (_, true) => keys::TRACKS_DESTROYED_AT_LEAST,
         (_, false) => keys::TRACKS_DESTROYED,
     };

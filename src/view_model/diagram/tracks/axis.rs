@@ -19,12 +19,17 @@ pub fn most_affected_log<'d>(input: &DiagramInput<'d>) -> &'d str {
     partition.map_or("", |member| &member.name)
 }
 
-/// Returns the log that the tracks open on. If no partition loses a record, that is the log of the
-/// first problem that has one.
+/// Returns the log that the tracks open on: the most affected one, unless its losses come from damage
+/// in another. If no partition loses a record, it is that of the first problem with one.
 pub fn first_log<'d>(input: &DiagramInput<'d>, pins: &'d [Pin]) -> &'d str {
+    let worst = most_affected_log(input);
     let loses = input.data.members().next().is_some_and(|it| it.lost > 0);
-    let of_problem = pins.iter().find_map(|pin| pin.log(input));
-    (of_problem.filter(|_| !loses)).unwrap_or_else(|| most_affected_log(input))
+    let mut sites = pins.iter().flat_map(|pin| &pin.sites);
+    if loses && sites.any(|site| site.offset_in(worst).is_some()) {
+        return worst;
+    }
+    let mut candidates = (pins.iter()).filter(|pin| !loses || pin.window(input).is_some());
+    candidates.find_map(|pin| pin.log(input)).unwrap_or(worst)
 }
 
 /// Returns true if the store has a partition with this name.

@@ -73,8 +73,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) {
     canvas.add([path("line", format_args!("M0 {rule}H{}", options.width))]);
 }
 
-/// Returns the user's and the internal partitions. A damaged one is not folded in favour of a
-/// healthy one, even if it loses no known record.
+/// Returns the user's and the internal partitions. A damaged one comes first, even if it loses no known
+/// record or others lose more.
 fn faulty_first(canvas: &Canvas<'_>) -> [Vec<TopicOrPartition>; 2] {
     let data = canvas.input.data;
     let first = super::axis::first_log(&canvas.input, canvas.pins.all);
@@ -84,7 +84,7 @@ fn faulty_first(canvas: &Canvas<'_>) -> [Vec<TopicOrPartition>; 2] {
     };
     let (faulty, internal): (Vec<_>, _) = data.internal.iter().cloned().partition(is_faulty);
     let mut user: Vec<_> = data.user.iter().cloned().chain(faulty).collect();
-    user.order_by_cached_key(|member| member.lost == 0 && !is_faulty(member));
+    user.order_by_cached_key(|member| (!is_faulty(member), member.lost == 0));
     [user, internal]
 }
 
@@ -100,7 +100,7 @@ fn draw_list_row(canvas: &mut Canvas<'_>, row: &DiagramRow<'_>) {
     let is_chosen = row
         .single_member()
         .is_some_and(|member| member.name == options.log);
-    let shapes = match row.single_member() {
+    let mut shapes = match row.single_member() {
         Some(member) => {
             let log = PartitionLog::new(&input, member);
             let (from, to) = log.extent();
@@ -109,22 +109,18 @@ fn draw_list_row(canvas: &mut Canvas<'_>, row: &DiagramRow<'_>) {
                 &track,
                 problems::ranges_with_damage(canvas, &log).into_iter(),
             );
-            if shapes.is_empty() {
-                const PIN_CLEARANCE: f64 = 24.0;
-                let (x, y) = (track.left + PIN_CLEARANCE, track.band.baseline() - 6.0);
-                shapes.push(text(
-                    "count",
-                    x,
-                    y,
-                    input.language.text(keys::TRACKS_NO_RECORDS),
-                ));
-            }
             let expiry = Expiry::of(&input, log.name).filter(|_| is_final);
             shapes.extend(expiry.and_then(|it| it.draw(&track)));
             shapes
         }
         None => draw_collapsed_partitions(&input, row, (state, is_final), &track),
     };
+    if shapes.is_empty() {
+        const PIN_CLEARANCE: f64 = 24.0;
+        let (x, y) = (track.left + PIN_CLEARANCE, track.band.baseline() - 6.0);
+        let label = input.language.text(keys::TRACKS_NO_RECORDS);
+        shapes.push(text("count", x, y, label));
+    }
     let band = VerticalExtent {
         y: track.band.y - 4.0,
         height: track.band.height + 8.0,

@@ -5,6 +5,7 @@ use crate::facts;
 use crate::language::{keys, numbers};
 use crate::model::Fact;
 use crate::model::replay::rule::Phase;
+use crate::view_model::diagram::rows::label_text;
 use crate::view_model::diagram::svg::{group, path, text, text_width};
 
 /// The height of the arrows above the labels.
@@ -70,7 +71,10 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) {
         return;
     }
     let y = canvas.next_line(ARROW_HEIGHT).band.y;
-    let baseline = canvas.next_line(LINE).band.baseline();
+    let line = canvas.next_line(LINE);
+    let baseline = line.band.baseline();
+    let question = canvas.input.language.text(keys::TRACKS_SEARCH);
+    canvas.add([label_text("count", question, line.left, line.band)]);
     let arrows = visits.iter().zip(visits.iter().skip(1)).map(|(from, to)| {
         let (from, to) = (from.centre - 6.0, to.centre + 6.0);
         let (middle, bottom) = (from.midpoint(to), y + 1.6 * ARROW_HEIGHT);
