@@ -60,7 +60,10 @@ impl<'s> StartupProblems<'s> {
         problems.extend(queues_ahead(outcome).filter(|_| problems.is_empty()));
         let mut list = Self { outcome, problems };
         list.add_findings(plan, claims, open);
-        for ((fate, name), share) in tally.unserved {
+        // A cause names its first unserved log, which should be one that applications know.
+        let mut unserved = Vec::from_iter(tally.unserved);
+        unserved.order_by_key(|(_, share)| !share.first.is_user_message());
+        for ((fate, name), share) in unserved {
             list.add_unserved(fate, name, &share);
         }
         deletions.iter().for_each(|it| list.add_deletion(it));
@@ -244,9 +247,9 @@ impl<'s> StartupProblems<'s> {
                 || partition_of(self.outcome, finding).is_some_and(|log| log.as_str() == name)
         };
         // A consumer cannot read past a damaged batch of its partition.
-        let damage = || {
+        let damage_up_to = |last: i64| {
             let faults = problems().filter_map(|(index, problem)| match &problem.scope {
-                Scope::LogRange { log, from, .. } if *log == share.first.log() => {
+                Scope::LogRange { log, from, .. } if *log == share.first.log() && *from <= last => {
                     Some((from.abs_diff(share.offsets.start), index))
                 }
                 _ => None,
@@ -259,7 +262,9 @@ impl<'s> StartupProblems<'s> {
         let queue = Scope::queue(name);
         by_finding(&names_queue)
             .or_else(|| problems().position(|(_, problem)| hides_history_of(problem, &queue)))
-            .or_else(damage)
+            .or_else(|| damage_up_to(share.offsets.start))
+            .or_else(|| by_finding(&|it| it.is(FindingRole::UnknownToMetadata)))
+            .or_else(|| damage_up_to(i64::MAX))
             .or_else(|| by_finding(&|_| true))
     }
 }

@@ -8,7 +8,7 @@ use crate::model::Scope;
 use crate::model::effect::FindingRole;
 use crate::model::harm::Harm;
 use crate::model::replay::map::LaneKind;
-use crate::model::result::problem::Problem;
+use crate::model::result::problem::{CauseKind, Problem};
 use crate::model::{Fact, Location, Outcome, history};
 use crate::view_model::diagram::pin::{Site, SiteKind};
 
@@ -48,13 +48,19 @@ pub(super) fn site_of(context: &SummaryContext<'_>, problem: &Problem) -> Site {
 
 /// Returns the partition that a problem is in, or the commit log.
 fn log_of(outcome: &Outcome, problem: &Problem, place: Option<&Location>) -> Option<String> {
-    let of_place = || {
-        let folder = place?.file.as_str().split('/').next()?;
+    let partition_of = |path: &str| {
+        let folder = path.split('/').next()?;
         let is_partition = outcome.partitions.iter().any(|it| it.name == folder);
         is_partition.then(|| folder.to_owned())
     };
+    // A finding about many partitions belongs beside the one that its text names.
+    let unserved = problem.cause.first_unserved.get("log");
+    let unserved = unserved.filter(|_| problem.cause.kind == CauseKind::Finding);
+    let of_unserved = unserved.and_then(|log| partition_of(log.as_text()?));
     let of_scope = problem.log(outcome).map(|log| log.as_str().to_owned());
-    of_scope.or_else(of_place)
+    of_unserved
+        .or(of_scope)
+        .or_else(|| partition_of(place?.file.as_str()))
 }
 
 fn kind_of(
