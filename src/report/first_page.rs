@@ -228,7 +228,12 @@ fn impact(report: &ReportContext<'_>, summary: &Summary) -> Option<Sentence> {
     let losses = outcome
         .losses
         .filter(|_| reaches_losses && summary.lost > 0)?;
+    let is_uncertain = summary
+        .causes
+        .iter()
+        .any(|it| it.costs.tone == Tone::Unread);
     let key = match losses.intact_lost_user_messages() {
+        _ if is_uncertain => keys::REPORT_IMPACT_UNCERTAIN,
         0 => keys::REPORT_IMPACT_MISSING,
         _ => keys::REPORT_IMPACT_LOSES,
     };
@@ -265,7 +270,10 @@ fn write_warnings(report: &ReportContext<'_>, summary: &Summary, document: &mut 
 
 /// Says when the lost messages were stored, and which topics lose the most.
 fn describe_affected_topics(report: &ReportContext<'_>, topics: &[LostTopic]) -> Vec<Sentence> {
-    let when = storage_span(topics).map(|(from, to)| {
+    // Only some destroyed messages have left a time, and one time says nothing about the others.
+    let is_one_message = topics.iter().map(|topic| topic.lost).eq([1]);
+    let span = storage_span(topics).filter(|(from, to)| from < to || is_one_message);
+    let when = span.map(|(from, to)| {
         let key = match from == to {
             true => keys::REPORT_IMPACT_STORED_AT,
             false => keys::REPORT_IMPACT_STORED,

@@ -53,13 +53,16 @@ pub(super) fn inline_svg(diagram: &Diagram) -> String {
     )
 }
 
-/// Draws the startup, and below it the startup after the repair.
+/// Draws the startup, and below it the startup after the repair if the steps have one.
 pub(super) fn result_diagram(report: &ReportContext<'_>) -> Diagram {
     draw(report, |input, pins| {
         let mut options = TrackOptions::compact(input, input.last, WIDTH);
         options.is_final = true;
         options.log = pins.log(input).unwrap_or(options.log);
-        draw_outcomes(tracks::draw_summary, input, &options, pins, report.repaired)
+        let repaired = report
+            .repaired
+            .filter(|_| report.summary.has_repair_command());
+        draw_outcomes(tracks::draw_summary, input, &options, pins, repaired)
     })
 }
 

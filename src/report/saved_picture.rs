@@ -103,6 +103,7 @@ fn draw(
 ) -> String {
     let (outcome, language) = (input.outcome, input.language);
     let mut summary = summary(outcome, picture.plans, &[], language);
+    let repaired = repaired.filter(|_| summary.has_repair_command());
     if picture.plans.is_none() {
         summary.headline = consequence(outcome, language);
         summary.pins.clear();
@@ -188,7 +189,11 @@ pub(super) fn key_lines(
         let numbered = (1..).zip(&summary.steps).map(|(n, step): (usize, _)| {
             language
                 .sentence(keys::OPTION_NUMBER, &facts! { n = n })
-                .then(step.title.clone())
+                .then(match step.commands.len() {
+                    0 | 1 => step.title.clone(),
+                    // The order names only the subject of the first command.
+                    _ => step.sentence.clone(),
+                })
         });
         let steps = numbered
             .fold(Sentence::default(), Sentence::then)

@@ -22,11 +22,11 @@ fn each_problem_has_an_outcome_in_both_columns() {
         ),
         (
             "kafka-kraft-meta-properties-removed",
-            "| Startup fails | Depends on the restore |",
+            "| Startup fails | No loss, if restored |",
         ),
         (
             "kafka-oldest-segment-and-meta-absent",
-            "| Records may be missed | Depends on the restore |",
+            "| Records may be missed | No loss, if restored |",
         ),
         (
             "rocketmq-delay-offsets-emptied",
@@ -47,7 +47,7 @@ fn a_headline_that_allows_a_startup_names_what_retention_deletes() {
         "{text}"
     );
     assert!(
-        text.contains("| 4 files deleted | Prevented by hand |"),
+        text.contains("| 4 files expire | Prevented by a manual step |"),
         "{text}"
     );
 }
@@ -67,7 +67,7 @@ fn retention_hides_no_loss_and_takes_one_step() {
 fn a_precaution_is_not_credited_with_a_harm_that_remains() {
     let text = first_page(&operation("kafka-stray-written", ""));
     assert!(
-        text.contains("| Records not served | Depends on the step |"),
+        text.contains("| Records not served | Shown by the next analysis |"),
         "{text}"
     );
     assert!(!text.contains("loses no record"), "{text}");
@@ -76,7 +76,7 @@ fn a_precaution_is_not_credited_with_a_harm_that_remains() {
 #[test]
 fn a_loss_that_a_restore_undoes_is_not_stated_as_final() {
     let text = first_page(&operation("kafka-metadata-log-gone", ""));
-    assert!(text.contains("lost | Depends on the restore |"), "{text}");
+    assert!(text.contains("lost | No loss, if restored |"), "{text}");
 }
 
 #[test]
@@ -125,9 +125,9 @@ fn a_cost_says_what_is_exported_missing_or_not_simulated() {
         ("rocketmq-transaction-passed", "| Exported, to send again |"),
         (
             "kafka-segments-gone",
-            "| Records may be missed | Depends on the restore |",
+            "| Records may be missed | No loss, if restored |",
         ),
-        ("kafka-zk-under-kraft", "| Depends on the step |"),
+        ("kafka-zk-under-kraft", "| Shown by the next analysis |"),
     ] {
         let text = first_page(&operation(name, ""));
         assert!(text.contains(costs), "{name}: {text}");

@@ -197,6 +197,9 @@ fn harm_key(context: &SummaryContext<'_>, harm: Harm, is_counted: bool) -> Optio
 
 fn harm(context: &SummaryContext<'_>, harms: &[(Harm, String)]) -> Sentence {
     let diagnosis = context.diagnosis;
+    if let Some(n) = context.uncertain_message_count() {
+        return context.count_sentence(keys::INCIDENT_MAY_BE_DELETED, n);
+    }
     let is_uncertain = diagnosis.action() == AdvisedAction::Unknown;
     let torn_bytes = diagnosis
         .as_it_is()
