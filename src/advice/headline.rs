@@ -195,10 +195,11 @@ impl Grounds<'_> {
             // One setting stops retention, whereas a fault's harm stays.
             Some((Harm::Retention, _))
                 if let Some((finding, harm)) =
-                    stated.iter().find(|(it, _)| !it.is_about_expiry()) =>
+                    (stated.iter().copied().find(|(it, _)| !it.is_about_expiry()))
+                        .or_else(|| self.absent_partitions()) =>
             {
                 findings.push(finding);
-                WaitReason::Uncounted(*harm)
+                WaitReason::Uncounted(harm)
             }
             Some((harm, amount)) => WaitReason::Harm(*harm, *amount),
             None => {
@@ -214,6 +215,16 @@ impl Grounds<'_> {
             }
         };
         (findings, reason)
+    }
+
+    /// Returns the finding about partitions that are gone, whose records no count includes.
+    fn absent_partitions(&self) -> Option<(&Finding, Harm)> {
+        let mut findings = self.remedies().filter_map(Remedy::finding);
+        let absent = findings.find(|it| ids::subject(&it.id) == Some(ClaimSubject::Partitions))?;
+        Some((
+            absent,
+            absent.harm().filter(|harm| *harm == Harm::LostMessages)?,
+        ))
     }
 
     /// Returns the harms that the simulation has counted, the most serious first.

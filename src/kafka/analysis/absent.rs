@@ -101,6 +101,12 @@ impl AbsenceCheck<'_> {
         let is_follower =
             |dir: &StorePath| self.replicas.partition_replication(dir) == ReplicationRole::Follower;
         let refetched = absent.iter().filter(|dir| is_follower(dir)).count();
+        let roles = absent
+            .iter()
+            .map(|dir| self.replicas.partition_replication(dir));
+        let unsure = roles
+            .filter(|role| *role == ReplicationRole::Unknown)
+            .count();
         // The first partition is named in the headline, so it should be one that needs a backup.
         let mut dirs = Vec::from_iter(&absent);
         dirs.order_by_key(|dir| is_follower(dir));
@@ -108,8 +114,11 @@ impl AbsenceCheck<'_> {
             let mut facts = facts! { path = dir, partitions = absent.len() };
             match absent.len().saturating_sub(refetched) {
                 0 => facts.extend(facts! { refetched = refetched }),
-                _ if refetched == 0 => {}
+                needed if refetched == 0 => facts.extend(facts! { needed = needed }),
                 needed => facts.extend(facts! { needed = needed, others = refetched }),
+            }
+            if unsure > 0 {
+                facts.extend(facts! { unsure = unsure });
             }
             let place = Some(Location::missing(dir));
             Finding::new(ids::K_PARTITIONS_ABSENT, Severity::Warning, place, facts)
@@ -123,7 +132,14 @@ impl AbsenceCheck<'_> {
         let absence = self
             .absent_metadata_segment()
             .or_else(|| self.absent_metadata_log())?;
-        let facts = facts! { path = &absence.path, witness = &absence.witness };
+        let mut facts = facts! { path = &absence.path, witness = &absence.witness };
+        let folder = StorePath::new(layout::METADATA_DIR);
+        if !self.replicas.is_only_controller {
+            facts.extend(facts! { remains = &folder });
+        }
+        if self.replicas.has_other_controllers {
+            facts.extend(facts! { shared = &folder });
+        }
         let place = Some(Location::missing(&absence.path));
         Some(Finding::new(
             ids::K_METADATA_MISSING,

@@ -2,7 +2,7 @@
 
 use super::{SummaryContext, join_sentences};
 use crate::advice::{AdvisedStep, AllClear, Headline, Ledger, Objection, RepairEffect, WaitReason};
-use crate::collections::SortedSet;
+use crate::collections::{Order, SortedSet};
 use crate::facts;
 use crate::language::{FindingText, Sentence, keys};
 use crate::model::Finding;
@@ -18,7 +18,8 @@ use crate::view_model::results::verdict::unchecked_parts;
 /// Returns the colour and the first line of a summary.
 pub(super) fn headline(context: &SummaryContext<'_>) -> (Tone, Sentence) {
     let (tone, mut headline) = action_and_reason(context);
-    if repairs_before_start(context) && !leads_with_repair(context) {
+    let names_steps = context.diagnosis.exports_all_losses();
+    if repairs_before_start(context) && !leads_with_repair(context) && !names_steps {
         headline = headline.then(context.text(keys::SUMMARY_REPAIR_FIRST));
     }
     (tone, headline.then(earlier_loss(context)))
@@ -173,11 +174,23 @@ fn action_and_reason(context: &SummaryContext<'_>) -> (Tone, Sentence) {
                 None => unavoidable_losses(context, *reason),
             };
             let further = matches!(reason, WaitReason::Harm(..)).then(|| further_harm(context));
-            (
-                Tone::Lost,
-                headline.then(rest).then(further.unwrap_or_default()),
-            )
+            let headline = headline.then(rest).then(further.unwrap_or_default());
+            (Tone::Lost, headline.then(beside_downtime(context, *reason)))
         }
+    }
+}
+
+/// If only retention is a reason to wait, says so after another harm, or says that there is none.
+fn beside_downtime(context: &SummaryContext<'_>, reason: WaitReason) -> Sentence {
+    let mut problems = context.diagnosis.problems().iter();
+    let has_fault = problems.any(|problem| problem.is_cause() && !problem.is_downtime());
+    match reason {
+        _ if context.diagnosis.action() != AdvisedAction::Configure => Sentence::default(),
+        _ if !waits_only_for_retention(context) => Sentence::default(),
+        WaitReason::Harm(Harm::Retention, _) if has_fault => Sentence::default(),
+        WaitReason::Harm(Harm::Retention, _) => context.text(keys::SUMMARY_ONLY_DOWNTIME),
+        _ if has_fault => context.text(keys::SUMMARY_EXPIRED_TOO),
+        _ => Sentence::default(),
     }
 }
 
@@ -215,9 +228,13 @@ pub(super) fn is_only_unsimulated(context: &SummaryContext<'_>) -> bool {
 fn further_harms(context: &SummaryContext<'_>, wanted: fn(&Finding) -> bool) -> Sentence {
     let problems = context.diagnosis.problems().iter();
     let problems = problems.filter(|it| it.is_cause());
-    let findings = problems.flat_map(|problem| &problem.findings);
+    let mut findings = Vec::from_iter(problems.flat_map(|problem| &problem.findings));
+    // The causes have the counts from before the repair.
+    findings.order_by_key(|finding| finding.is_after_repair());
     let mut kinds = SortedSet::new();
-    let firsts = findings.filter(|finding| wanted(finding) && kinds.insert(&finding.id));
+    let firsts = findings
+        .into_iter()
+        .filter(|finding| wanted(finding) && kinds.insert(&finding.id));
     let texts = firsts.filter_map(|it| context.finding_text(FindingText::AlsoHeadline, it));
     join_sentences(texts).unwrap_or_default()
 }
@@ -409,11 +426,11 @@ fn wait_headline(context: &SummaryContext<'_>, reason: WaitReason) -> Sentence {
 fn unavoidable_losses(context: &SummaryContext<'_>, reason: WaitReason) -> Sentence {
     match reason {
         _ if context.diagnosis.action() == AdvisedAction::Restore => Sentence::default(),
-        WaitReason::Harm(Harm::LostMessages, _) if waits_only_for_retention(context) => context
-            .text(match context.diagnosis.exports_all_losses() {
-                true => keys::SUMMARY_WAITS_FOR_RETENTION_EXPORTED,
-                false => keys::SUMMARY_WAITS_FOR_RETENTION,
-            }),
+        WaitReason::Harm(Harm::LostMessages, _)
+            if waits_only_for_retention(context) && context.diagnosis.exports_all_losses() =>
+        {
+            context.text(keys::SUMMARY_CAN_EXPORT)
+        }
         WaitReason::Harm(harm, _) | WaitReason::Uncounted(harm) if harm > Harm::Altered => {
             losses_after_steps(context)
         }

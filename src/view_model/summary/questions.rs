@@ -37,7 +37,8 @@ fn question_of_step(context: &SummaryContext<'_>, advised: &AdvisedStep) -> Opti
     let exit = outcome.findings.iter().find(is_exit);
     let finding = (advised.findings().next()).or(exit.filter(|_| advised.unblocks_startup()))?;
     let text = |kind| context.finding_text(kind, finding);
-    let both = text(FindingText::Question)?.then(text(FindingText::Otherwise)?);
+    let assumption = text(FindingText::Question).filter(|text| !text.is_empty())?;
+    let both = assumption.then(text(FindingText::Otherwise)?);
     Some(OpenQuestion {
         text: step(both, advised.problems().to_vec(), []),
         ask: text(FindingText::Ask)?,
