@@ -13,6 +13,7 @@ use crate::model::result::damage::DamageKind;
 use crate::model::result::plan::{FROM_BACKUP, Plan};
 use crate::model::result::problem::{Problem, Remedy};
 use crate::model::{Facts, Finding, Severity, ids};
+use std::slice;
 
 /// One thing to do.
 pub struct AdvisedStep {
@@ -55,6 +56,16 @@ impl AdvisedStep {
         remedies.iter().filter_map(Remedy::finding)
     }
 
+    /// Returns true if the step is for a finding that has `role`.
+    pub(crate) fn is_for(&self, role: FindingRole) -> bool {
+        match &self.kind {
+            StepKind::Apply(remedies) | StepKind::AfterStartup(remedies) => {
+                has_role(remedies, role)
+            }
+            _ => false,
+        }
+    }
+
     pub(crate) fn lists_losses(&self) -> bool {
         matches!(&self.kind, StepKind::Apply(remedies) if remedies.contains(&Remedy::ListLosses))
     }
@@ -78,6 +89,8 @@ pub(crate) enum StepKind {
     Apply(Vec<Remedy>),
     /// Work out the plans, which this analysis lacks.
     Assess,
+    /// Search the files that the analysis leaves out for damage.
+    CheckFiles,
     /// Check by other means what the analysis leaves out.
     CheckLimits,
     /// The earlier steps change the store or the settings, so the analysis must be repeated.
@@ -94,6 +107,8 @@ pub(crate) enum StepKind {
     ChooseFirstOffsets,
     /// Keep everything that would expire because time has passed.
     KeepExpired(Vec<Remedy>),
+    /// Keep consumers from connecting before their committed offsets are set.
+    StopConsumers,
     Start,
     /// Remedies of one kind that need a running broker.
     AfterStartup(Vec<Remedy>),
@@ -160,18 +175,27 @@ impl Grounds<'_> {
     /// Returns what to do. Unless the analysis is incomplete, the steps lead to the startup, or
     /// repeat the analysis that will say when it is time.
     pub(super) fn procedure(&self) -> Procedure {
-        let only = |kind| Procedure {
-            steps: vec![self.for_all_causes(kind)],
-            ..Procedure::default()
-        };
         let mut procedure = match (self.doubt, self.advised_plan()) {
-            (Some(Doubt::Limited), _) => only(StepKind::CheckLimits),
-            (Some(Doubt::NotAssessed), _) => only(StepKind::Assess),
+            (Some(Doubt::Limited), _) => self.procedure_past_limits(),
+            (Some(Doubt::NotAssessed), _) => Procedure {
+                steps: vec![self.for_all_causes(StepKind::Assess)],
+                ..Procedure::default()
+            },
             (None, Some(_)) => self.procedure_of_plan(),
             (None, None) => self.procedure_past_obstacles(),
         };
         self.add_premises(&mut procedure.questions);
         procedure
+    }
+
+    /// Searching an incomplete input for damage would only repeat that it is incomplete.
+    fn procedure_past_limits(&self) -> Procedure {
+        let search = (!self.basis.lacks_input()).then_some(StepKind::CheckFiles);
+        let kinds = search.into_iter().chain([StepKind::CheckLimits]);
+        Procedure {
+            steps: kinds.map(|kind| self.for_all_causes(kind)).collect(),
+            ..Procedure::default()
+        }
     }
 
     fn procedure_past_obstacles(&self) -> Procedure {
@@ -296,42 +320,35 @@ impl Grounds<'_> {
         let intact = self.intact_messages_that_stay_lost();
         let export = (intact > 0 && !lists.is_empty() && self.exportable_messages().is_none())
             .then(|| follow_up(&lists, StepKind::ExportIntact(intact)));
-        let resend = export
-            .is_some()
-            .then(|| follow_up(&lists, StepKind::Resend));
+        let mut resend = (export.as_ref()).map(|_| follow_up(&lists, StepKind::Resend));
         // Producers have nothing to send if the export has every lost message.
         let needs_list = export.is_none() || !self.are_all_losses_intact();
         steps.extend(lists.into_iter().filter(|_| needs_list));
         steps.extend(export.into_iter().chain(repairs));
         steps.extend(self.steps_in(Phase::Settings));
         let mut precautions = self.steps_in(Phase::Precaution);
-        // The one export has the timed messages that were passed too.
-        let is_exported =
-            |it: &Finding| resend.is_some() && it.is(FindingRole::MissesDeliveredCopy);
-        precautions.retain(|step| !step.findings().any(is_exported));
-        steps.extend(
-            precautions
-                .into_iter()
-                .chain(self.choice_of_first_offsets()),
-        );
+        match resend {
+            // The one export has the timed messages that were passed too.
+            Some(_) => precautions.retain(|step| !step.is_for(FindingRole::MissesDeliveredCopy)),
+            None => {
+                let mut exports = precautions.iter();
+                let export = exports.find(|step| step.is_for(FindingRole::ExportsMessages));
+                resend = export.map(|step| follow_up(slice::from_ref(step), StepKind::Resend));
+            }
+        }
+        steps.extend(precautions);
+        steps.extend(self.choice_of_first_offsets());
         let expiring = self.remedies_by_kind(Phase::Downtime).concat();
         steps.extend((!expiring.is_empty()).then(|| self.step(expiring, StepKind::KeepExpired)));
         let mut later = self.remedies_by_kind(Phase::AfterStartup);
-        let is_undone = |it: &Remedy| {
-            it.finding()
-                .is_some_and(|it| it.is(FindingRole::UndoneCommit))
-        };
-        let undone = later.iter().find(|kind| kind.iter().any(is_undone));
+        let undone = (later.iter()).find(|kind| has_role(kind, FindingRole::UndoneCommit));
         steps.extend(undone.map(|kind| self.step(kind.clone(), StepKind::ExportUndone)));
-        steps.extend(self.check_of_controllers());
-        steps.push(follow_up(&[], StepKind::Start));
         // Such a step concerns exported messages, and a repair can leave none to export.
-        let is_passed = |it: &Finding| intact == 0 && it.is(FindingRole::PassedMessages);
-        later.retain(|kind| !kind.iter().filter_map(Remedy::finding).any(is_passed));
+        later.retain(|kind| intact > 0 || !has_role(kind, FindingRole::PassedMessages));
         later.extend(self.remedy_after_rebuild().map(|remedy| vec![remedy]));
-        steps.extend((later.into_iter()).map(|kind| self.step(kind, StepKind::AfterStartup)));
-        steps.extend(resend);
-        steps
+        let later = (later.into_iter()).map(|kind| self.step(kind, StepKind::AfterStartup));
+        steps.extend(self.checks_of_other_nodes());
+        around_startup(steps, later.collect(), resend)
     }
 
     /// Without a copy of the committed offsets, the consumers' own settings decide what they skip.
@@ -360,16 +377,25 @@ impl Grounds<'_> {
         )
     }
 
-    fn check_of_controllers(&self) -> Option<AdvisedStep> {
-        let check = self.note_of_local_plan(FindingRole::NeedsControllers)?;
-        let is_truncated = |it: &Problem| {
+    /// Returns the checks that the nodes are running from which this one fetches what it truncates.
+    fn checks_of_other_nodes(&self) -> Vec<AdvisedStep> {
+        let has_lost_metadata = |it: &Problem| {
             it.finding_with_role(FindingRole::TruncatedMetadata)
                 .is_some()
         };
-        Some(AdvisedStep {
-            kind: StepKind::Apply(vec![check]),
-            problems: self.indexes_where(is_truncated),
-        })
+        let is_refetched = |it: &Problem| it.as_it_is.iter().any(|it| it.of(Harm::Refetch) > 0);
+        let checks = [
+            (
+                FindingRole::NeedsControllers,
+                self.indexes_where(has_lost_metadata),
+            ),
+            (FindingRole::NeedsLeader, self.indexes_where(is_refetched)),
+        ];
+        let steps = checks.into_iter().filter_map(|(role, problems)| {
+            let kind = StepKind::Apply(vec![self.note_of_local_plan(role)?]);
+            Some(AdvisedStep { kind, problems })
+        });
+        steps.collect()
     }
 
     fn for_all_causes(&self, kind: StepKind) -> AdvisedStep {
@@ -397,12 +423,16 @@ impl Grounds<'_> {
         self.note_of_local_plan(FindingRole::FollowsRebuild)
     }
 
+    /// Leaves out the records of a transaction without a known outcome, which only their producer
+    /// can decide to send again.
     fn intact_messages_that_stay_lost(&self) -> u64 {
-        let losses = Plan::best_local(self.plans).and_then(|plan| plan.expect.losses);
-        losses.map_or(0, |losses| {
+        let expected = Plan::best_local(self.plans).map(|plan| plan.expect);
+        let effects = expected.and_then(|it| it.effects).unwrap_or_default();
+        expected.and_then(|it| it.losses).map_or(0, |losses| {
             losses
                 .intact_lost_user_messages()
                 .saturating_sub(losses.remote)
+                .saturating_sub(effects.committed_hidden)
                 .min(losses.permanently_lost_user_messages())
         })
     }
@@ -482,6 +512,37 @@ impl Grounds<'_> {
                 .map(|(index, _)| index),
         )
     }
+}
+
+/// Joins the steps `before` the startup with the `later` ones. Consumers stay stopped until their
+/// offsets are set, and producers send again only what the export does not have.
+fn around_startup(
+    mut before: Vec<AdvisedStep>,
+    mut later: Vec<AdvisedStep>,
+    resend: Option<AdvisedStep>,
+) -> Vec<AdvisedStep> {
+    let sets_offsets = |step: &&AdvisedStep| step.is_for(FindingRole::SetsOffsets);
+    if let Some(step) = later.iter().find(sets_offsets) {
+        let mut stop = follow_up(slice::from_ref(step), StepKind::StopConsumers);
+        let others = before.extract_if(.., |step| step.is_for(FindingRole::StopsConsumers));
+        stop.problems.extend(others.flat_map(|step| step.problems));
+        before.push(follow_up(&[stop], StepKind::StopConsumers));
+    }
+    before.push(follow_up(&[], StepKind::Start));
+    let is_for_producers = |step: &AdvisedStep| {
+        let mut findings = step.findings_after_startup();
+        findings.any(|finding| finding.has_cure(Cure::Resend))
+    };
+    let at = later.iter().position(is_for_producers);
+    let at = at.unwrap_or(later.len());
+    later.splice(at..at, resend);
+    before.extend(later);
+    before
+}
+
+fn has_role(remedies: &[Remedy], role: FindingRole) -> bool {
+    let mut findings = remedies.iter().filter_map(Remedy::finding);
+    findings.any(|finding| finding.is(role))
 }
 
 /// Returns true if a log lacks a file between two others, which only a copy can bring back.

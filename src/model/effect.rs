@@ -98,6 +98,8 @@ pub enum FindingRole {
     TruncatedMetadata,
     /// The node fetches its truncated metadata from the other controllers.
     NeedsControllers,
+    /// The node fetches its truncated messages from the leader or the master.
+    NeedsLeader,
     /// The metadata log is absent, or lacks a segment.
     MissingMetadata,
     /// The cluster's metadata does not assign a log to this node.
@@ -143,6 +145,12 @@ pub enum FindingRole {
     PassedMessages,
     /// Groups have no committed offsets left.
     LacksCommittedOffsets,
+    /// Its step sets committed offsets on the running broker, before consumers connect.
+    SetsOffsets,
+    /// Its step stops the consumers.
+    StopsConsumers,
+    /// Its step exports messages that are then to be sent again.
+    ExportsMessages,
     /// The timer never delivers some messages.
     SkipsTimers,
     /// A check for destroyed data could not be completed.

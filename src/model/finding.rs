@@ -262,7 +262,7 @@ impl Finding {
 
     /// Returns true if the table of findings gives this one the role.
     pub fn is(&self, role: FindingRole) -> bool {
-        ids::role(&self.id) == Some(role)
+        ids::with_role(role).any(|id| id == self.id)
     }
 
     pub(crate) fn has_cure(&self, cure: Cure) -> bool {

@@ -222,7 +222,10 @@ fn forked_metadata_logs_are_not_equal() {
     assert_eq!(nodes.run("replicas").status.code(), Some(1));
     assert_eq!(json(&nodes, "replicas")["metadataForksAt"], 0);
     let steps = json(&nodes, "replicas").to_string();
-    assert!(steps.contains("n0/data has your topics"), "{steps}");
+    assert!(
+        steps.contains("n0/data, the only node whose metadata has your topics"),
+        "{steps}"
+    );
     assert!(contradictions(&json(&nodes, "plan")["advice"]).contains(&"nodes-forked"));
 }
 

@@ -45,5 +45,7 @@ mod selected_files;
 #[cfg(unix)]
 mod startup_obstacles;
 #[cfg(unix)]
+mod step_order;
+#[cfg(unix)]
 mod unseen_losses;
 mod without_facts;

@@ -2,7 +2,7 @@
 
 use crate::support::cluster::Cluster;
 use crate::support::faults::{self, Change, Fault};
-use crate::support::incidents::{incident, json, operation};
+use crate::support::incidents::{incident, json, operation, site};
 use crate::support::scratch::{Scratch, json_lines};
 use crate::support::steps::{commands, run_in_shell, run_printed, screen, stated_losses};
 use std::fs;
@@ -22,6 +22,21 @@ fn the_printed_list_omits_what_the_repair_saves() {
         json_lines(&store.run("losses --user-messages --json")).len(),
         1210
     );
+}
+
+#[test]
+fn the_printed_list_has_the_records_that_a_destroyed_commit_marker_hides() {
+    let store = site("kafka-power-cut");
+    assert_eq!(stated_losses(&store), [241, 118]);
+    run_printed(&store, "losses").unwrap();
+    let list = fs::read_to_string(store.folder.path().join("lost.csv")).unwrap();
+    assert_eq!(list.lines().skip(1).count(), 118);
+    let rows = json_lines(&store.run("losses --after-repair --user-messages --json"));
+    let hidden = rows.iter().filter(|row| row["fate"] == "unreachable");
+    let offsets = Vec::from_iter(hidden.map(|row| row["offset"].as_i64().unwrap()));
+    assert_eq!(offsets, Vec::from_iter(297..=304));
+    // Only their producer knows whether it committed them.
+    assert!(!screen(&store).contains("Export"));
 }
 
 #[test]

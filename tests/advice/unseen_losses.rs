@@ -25,8 +25,8 @@ fn leader_epochs_that_begin_late_are_named_on_a_node_without_remote_metadata() {
 
 #[test]
 fn nodes_that_no_file_lists_may_be_incomplete() {
-    const NOTE: &str = "do not list the nodes";
-    let says_so = |name, call| Cluster::unpack(name).expect(call, 1).contains(NOTE);
+    const QUESTION: &str = "assumes that these are all nodes";
+    let says_so = |name, call| Cluster::unpack(name).expect(call, 1).contains(QUESTION);
     assert!(says_so("rocketmq-master-behind", "replicas"));
     assert!(!says_so("rocketmq-master-behind", "replicas --replicas 2"));
     assert!(!says_so("kafka-short-tail", "replicas"));

@@ -113,6 +113,6 @@ fn two_stores_with_one_identity_are_refused() {
 #[test]
 fn a_replaced_store_gets_its_own_identity_back() {
     let said = Cluster::unpack("rocketmq-store-to-replace").expect("replicas", 1);
-    assert!(shows(&said, "cluster.step.give-up"), "{said}");
+    assert!(shows(&said, "cluster.step.replace"), "{said}");
     assert!(shows(&said, "cluster.step.keep-broker-identity"), "{said}");
 }

@@ -107,7 +107,7 @@ fn the_comparison_names_the_copy_that_the_repair_keeps() {
 #[test]
 fn the_node_with_the_newest_epoch_is_repaired_before_it_starts() {
     let cluster = Cluster::unpack("rocketmq-controller-fork");
-    let own_step = |said: &str| said.find("Follow the steps for b0");
+    let own_step = |said: &str| said.find("prints for b0");
     assert_eq!(own_step(&cluster.expect("replicas", 1)), None);
     let log = cluster.path("b0/store/commitlog/00000000000000262144");
     overwrite(&log, 100_000, &[0; 4096]);

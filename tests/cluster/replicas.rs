@@ -351,6 +351,6 @@ fn mixed_owners_are_found_in_a_tar_archive() {
 fn a_blocked_cluster_still_gets_the_steps_for_the_settings_of_its_nodes() {
     let nodes = incident("rocketmq-slave-ends-before-master-begins");
     let steps = json(&nodes, "replicas")["advice"]["steps"].to_string();
-    let own = steps.find("Follow the steps for").expect(&steps);
+    let own = steps.find("Follow the steps that").expect(&steps);
     assert!(steps[own..].contains("Compare the nodes again"), "{steps}");
 }

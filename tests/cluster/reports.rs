@@ -118,7 +118,7 @@ fn forked_metadata_is_drawn_as_the_steps_resolve_it() {
     let expected = [
         "different histories",
         "topics could be lost",
-        "n0 has your topics",
+        "n0, the only node whose metadata has your topics",
     ];
     assert_eq!(sentences.len(), expected.len(), "{opening}");
     for (sentence, words) in sentences.iter().zip(expected) {

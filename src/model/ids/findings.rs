@@ -2,7 +2,7 @@
 //!
 //! Each group begins with the members of an [`Effect`]: when it occurs, its harm, its grade of
 //! evidence and its cure. Of two findings with the same harm, the earlier one is more urgent.
-//! Code outside the brokers recognises their findings by the effect, or by the role after `as`.
+//! Code outside the brokers recognises their findings by the effect, or by the roles after `as`.
 //! A finding that contradicts a claim names its subject after `in`.
 
 use crate::model::effect::{ClaimSubject, Cure, Effect, FindingRole, Grade, When};
@@ -11,7 +11,8 @@ use crate::model::harm::Harm;
 /// Declares the ids together with [`FINDINGS`], so that no id can lack an effect.
 macro_rules! findings {
     ($([$when:ident, $harm:ident, $grade:ident, $cure:ident] {
-        $($visibility:vis $name:ident = $id:literal $(as $role:ident)? $(in $subject:ident)?,)+
+        $($visibility:vis $name:ident = $id:literal
+            $(as $($role:ident)&+)? $(in $subject:ident)?,)+
     })+) => {
         $($($visibility const $name: &str = $id;)+)+
 
@@ -20,7 +21,7 @@ macro_rules! findings {
             &[$($name),+],
         )),+];
 
-        const ROLES: &[(&str, FindingRole)] = &[$($($(($name, FindingRole::$role),)?)+)+];
+        const ROLES: &[(&str, FindingRole)] = &[$($($($(($name, FindingRole::$role),)+)?)+)+];
 
         const SUBJECTS: &[(&str, ClaimSubject)] = &[$($($(($name, ClaimSubject::$subject),)?)+)+];
     };
@@ -35,7 +36,7 @@ pub(crate) fn find(id: &str) -> Option<(usize, Effect)> {
     Some((position, effect))
 }
 
-/// Returns what a finding means to code that does not know the broker.
+/// Returns the first of the meanings that a finding has for code that does not know the broker.
 pub(crate) fn role(id: &str) -> Option<FindingRole> {
     let row = ROLES.iter().find(|(known, _)| *known == id);
     row.map(|(_, role)| *role)
@@ -243,7 +244,7 @@ findings! {
     }
     [Past, Unserved, Measured, Nothing] {
         pub(crate) QUEUE_RESTARTED = "queue-restarted" in Topics,
-        pub(crate) TIMER_SKIPPED = "timer-skipped" as MissesDeliveredCopy in Timer,
+        pub(crate) TIMER_SKIPPED = "timer-skipped" as MissesDeliveredCopy & ExportsMessages in Timer,
         pub(crate) DELAY_OFFSET_SKIPPED = "delay-offset-skipped" as PassedMessages in CommittedOffsets,
         pub(crate) TRANSACTIONS_SKIPPED = "transactions-skipped" as PassedMessages in CommittedOffsets,
         pub(crate) K_STRAY = "k-stray",
@@ -322,14 +323,14 @@ findings! {
         pub(crate) K_POSITIONS_EXPIRE = "k-positions-expire" as Expires,
     }
     [AsMaster, Skipped, Measured, AfterStartup] {
-        pub(crate) POSITIONS_BEYOND_AGAIN = "positions-beyond-again" as FollowsLoss in CommittedOffsets,
-        pub(crate) POSITIONS_BEYOND = "positions-beyond" as FollowsLoss in CommittedOffsets,
-        pub(crate) K_POSITION_BEHIND_LOG = "k-position-behind-log" as FollowsLoss in CommittedOffsets,
-        pub(crate) K_POSITION_CUT_BACK = "k-position-cut-back" as FollowsLoss in CommittedOffsets,
-        pub(crate) K_SHARE_PAST_END = "k-share-past-end" as FollowsLoss in CommittedOffsets,
+        pub(crate) POSITIONS_BEYOND_AGAIN = "positions-beyond-again" as FollowsLoss & SetsOffsets in CommittedOffsets,
+        pub(crate) POSITIONS_BEYOND = "positions-beyond" as FollowsLoss & SetsOffsets in CommittedOffsets,
+        pub(crate) K_POSITION_BEHIND_LOG = "k-position-behind-log" as FollowsLoss & SetsOffsets in CommittedOffsets,
+        pub(crate) K_POSITION_CUT_BACK = "k-position-cut-back" as FollowsLoss & SetsOffsets in CommittedOffsets,
+        pub(crate) K_SHARE_PAST_END = "k-share-past-end" as FollowsLoss & SetsOffsets in CommittedOffsets,
     }
     [AsMaster, Skipped, Guessed, Precaution] {
-        pub(crate) CONSUMERS_OUTLIVE_HOST = "consumers-outlive-host" as FollowsLoss,
+        pub(crate) CONSUMERS_OUTLIVE_HOST = "consumers-outlive-host" as FollowsLoss & StopsConsumers,
     }
     [AsMaster, BlockedConsumers, Measured, AfterStartup] {
         pub(crate) GROUP_GONE = "group-gone",
@@ -345,7 +346,7 @@ findings! {
         pub(crate) K_LOST_CONNECT_OFFSETS = "k-lost-connect-offsets" as FollowsLoss,
         pub(crate) K_LOST_CONNECT_STATUS = "k-lost-connect-status" as FollowsLoss,
         pub(crate) K_LOST_TRANSACTION_STATE = "k-lost-transaction-state" as FollowsLoss,
-        pub(crate) K_LOST_COMMITS = "k-lost-commits" as FollowsLoss,
+        pub(crate) K_LOST_COMMITS = "k-lost-commits" as FollowsLoss & SetsOffsets,
         pub(crate) K_LOST_SHARE_STATE = "k-lost-share-state" as FollowsLoss,
     }
     [Past, LostMessages, Measured, Resend] {
@@ -514,7 +515,7 @@ findings! {
     // Data that has expired or was set aside is deleted.
     [Running, Retention, Measured, Precaution] {
         pub(crate) K_RETENTION = "k-retention" as Expires,
-        pub(crate) K_STRAYS = "k-strays",
+        pub(crate) K_STRAYS = "k-strays" as ExportsMessages,
     }
     [Running, Retention, Guessed, Nothing] {
         pub(crate) K_AGE_UNCHECKED = "k-age-unchecked" as GaveUp,
@@ -580,8 +581,8 @@ findings! {
     [Joining, Nothing, Measured, Nothing] {
         pub PLAN_MUST_LEAD = "plan-must-lead",
         pub PLAN_NEEDS_CONTROLLERS = "plan-needs-controllers" as NeedsControllers,
-        pub PLAN_NEEDS_LEADER = "plan-needs-leader",
-        pub PLAN_NEEDS_MASTER = "plan-needs-master",
+        pub PLAN_NEEDS_LEADER = "plan-needs-leader" as NeedsLeader,
+        pub PLAN_NEEDS_MASTER = "plan-needs-master" as NeedsLeader,
     }
     [Never, Nothing, Measured, Nothing] {
         pub(crate) DEPENDS_ON_FILES = "depends-on-files",

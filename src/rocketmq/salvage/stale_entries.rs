@@ -120,7 +120,8 @@ impl StaleEntryScan<'_> {
         let (Some(first_stale), Some(restart)) = (self.stale.first(), self.restart) else {
             return Vec::new();
         };
-        let facts = facts! { offset = restart.log_offset, restarted = restart.time_ms };
+        let mut facts = facts! { offset = restart.log_offset, restarted = restart.time_ms };
+        facts.extend(facts! { since = restart.time_ms.saturating_sub(restart.pause_ms) });
         let location = Some(restart.location);
         vec![
             Finding::new(

@@ -1,16 +1,15 @@
 //! Words the steps for the problems that only an operator can resolve.
 
-use super::words::{ClusterWords, texts_of};
+use super::steps::limits_result;
+use super::words::{ClusterWords, NODE_PLACEHOLDER, texts_of};
 use crate::advice::replicas::{ClusterCause, ClusterProblem};
 use crate::collections::SortedMap;
-use crate::contents::replicas::{
-    ComparedLog, IdentityKind, QuorumObstacle, Refusal, ReplicaLogStatus,
-};
+use crate::contents::replicas::{ComparedLog, IdentityKind, QuorumObstacle, Refusal};
 use crate::facts;
 use crate::language::escape::shell_word;
 use crate::language::{Sentence, keys};
 use crate::model::{Fact, Facts};
-use crate::view_model::summary::{DescribedStep, ShellCommand, step};
+use crate::view_model::summary::{DescribedStep, OpenQuestion, OtherAnswer, ShellCommand, step};
 
 impl ClusterWords<'_> {
     /// Returns the step with the text `key`, and with its exception if it has one.
@@ -49,8 +48,17 @@ impl ClusterWords<'_> {
             _ if matches!(problem.cause, ClusterCause::MetadataFork(_)) => {
                 orders.push(step(self.way_past_metadata_fork(), Vec::new(), []));
             }
-            Some(key) => orders.push(own(key)),
-            None => orders.extend(logs.filter_map(|log| self.step_past_refusal(log))),
+            Some(key) => {
+                let is_absent = problem.cause == ClusterCause::Absent;
+                let commands = Vec::from_iter(is_absent.then(|| self.comparison_with_more_nodes()));
+                orders.push(DescribedStep {
+                    commands,
+                    ..own(key)
+                });
+            }
+            None => orders.extend(
+                logs.filter_map(|log| self.step_past_refusal(log, self.lacks_older_files(log))),
+            ),
         }
         steps.extend(orders.into_iter().map(|order| DescribedStep {
             problems: vec![index],
@@ -65,6 +73,13 @@ impl ClusterWords<'_> {
             }));
         }
         steps
+    }
+
+    fn comparison_with_more_nodes(&self) -> ShellCommand {
+        let mut invocation = self.invocation.clone();
+        let absent = self.diagnosis.comparison.absent_nodes.len().max(1);
+        (invocation.paths).extend(vec![NODE_PLACEHOLDER.to_owned(); absent]);
+        invocation.command("replicas", &[])
     }
 
     /// Returns the commands for each node that together export every record once. A partition comes
@@ -151,87 +166,142 @@ impl ClusterWords<'_> {
         exports.collect()
     }
 
-    /// Says how to get past the refusal of a log, if it has one.
+    /// Says how to get past the refusal of a log, if it has one. This is for the repair of one
+    /// node, which is often given only some files of the others.
     pub fn way_past_refusal(&self, log: &ComparedLog) -> Option<Sentence> {
-        let step = self.step_past_refusal(log)?;
+        let step = self.step_past_refusal(log, true)?;
         Some(step.sentence.then(step.otherwise))
     }
 
-    fn step_past_refusal(&self, log: &ComparedLog) -> Option<DescribedStep> {
+    /// Asks whether the files still exist that would join two copies.
+    pub(super) fn question_about_older_files(&self) -> Option<OpenQuestion> {
+        let mut logs = self.diagnosis.comparison.logs.iter();
+        let (log, other) = logs.find_map(|log| match log.repair.refusal {
+            Some(Refusal::Detached { other, .. }) => Some((log, other)),
+            _ => None,
+        })?;
+        let is_left_out = self.lacks_older_files(log);
+        let key = match is_left_out {
+            true => keys::QUESTION_OLDER_FILES_LEFT_OUT,
+            false => keys::QUESTION_OLDER_FILES_GONE,
+        };
+        let facts = facts! { other = Fact::path(self.name(other)) };
+        let text = self.sentence(key, facts.clone());
+        let problems = self.indexes_where(|problem| {
+            matches!(
+                problem.cause,
+                ClusterCause::Refused(Refusal::Detached { .. })
+            )
+        });
+        let otherwise = self.step_past_refusal(log, is_left_out)?.otherwise;
+        Some(OpenQuestion {
+            text: step(text.then(otherwise), problems, []),
+            ask: self.sentence(keys::ASK_OLDER_FILES, facts),
+            assumes_yes: is_left_out,
+            other_answer: OtherAnswer::Replaces,
+        })
+    }
+
+    /// Returns true if the input seems to have only a part of the copy that begins after a gap.
+    fn lacks_older_files(&self, log: &ComparedLog) -> bool {
+        let Some(Refusal::Detached { other, .. }) = log.repair.refusal else {
+            return false;
+        };
+        let mut problems = self.diagnosis.problems.iter();
+        problems.any(|problem| limits_result(problem) && problem.nodes.contains(&other))
+            || self.is_emptied(log, other)
+    }
+
+    /// Retention can empty a partition, but never a commit log.
+    fn is_emptied(&self, log: &ComparedLog, node: usize) -> bool {
+        !self.diagnosis.comparison.has_partitions && !has_entries(log, node)
+    }
+
+    fn step_past_refusal(&self, log: &ComparedLog, is_left_out: bool) -> Option<DescribedStep> {
         let name = |node| Fact::path(self.name(node));
         let refusal = log.repair.refusal?;
-        let (key, mut facts) = match refusal {
-            Refusal::Unrelated { .. } => (keys::CLUSTER_STEP_CHOOSE, facts! {}),
+        let mut facts = facts! { log = Fact::path(&log.name), node = name(refusal.node()) };
+        let key = match refusal {
+            Refusal::Unrelated { .. } => keys::CLUSTER_STEP_CHOOSE,
             Refusal::NoWinner { offset, .. } => {
-                (keys::CLUSTER_STEP_CHOOSE, facts! { offset = offset })
+                facts.extend(facts! { offset = offset });
+                keys::CLUSTER_STEP_CHOOSE
             }
             Refusal::Detached {
                 end, other, start, ..
-            } => (
-                keys::CLUSTER_STEP_JOIN,
-                facts! { offset = end.saturating_sub(1), other = name(other), file = format!("{start:020}") },
-            ),
-            Refusal::StaleFolder { .. } => (keys::CLUSTER_STEP_STALE, facts! {}),
-            Refusal::UnreadEpochs { .. } => (keys::CLUSTER_STEP_FIND_EPOCHS, facts! {}),
+            } => {
+                let (offset, file) = (end.saturating_sub(1), format!("{start:020}"));
+                facts.extend(facts! { offset = offset, other = name(other), file = file });
+                return Some(self.step_past_gap(log, other, is_left_out, facts));
+            }
+            Refusal::StaleFolder { .. } => keys::CLUSTER_STEP_STALE,
+            Refusal::UnreadEpochs { .. } => keys::CLUSTER_STEP_FIND_EPOCHS,
             Refusal::OtherEpochs { other, .. } => {
-                (keys::CLUSTER_STEP_EPOCHS, facts! { other = name(other) })
+                facts.extend(facts! { other = name(other) });
+                keys::CLUSTER_STEP_EPOCHS
             }
         };
-        facts.extend(facts! { log = Fact::path(&log.name), node = name(refusal.node()) });
-        // Retention can empty a partition, but never a commit log.
-        let has_entries = |node| {
-            log.nodes
-                .get(node)
-                .is_some_and(|copy: &ReplicaLogStatus| copy.start < copy.end)
-        };
-        let otherwise = match refusal {
-            Refusal::Detached { other, .. }
-                if has_entries(other) || self.diagnosis.comparison.has_partitions =>
-            {
-                self.sentence(keys::CLUSTER_STEP_GIVE_UP, facts.clone())
-            }
-            Refusal::Detached { other, .. } => {
-                let copies = log.nodes.iter().enumerate();
-                let filled = copies.filter(|(node, _)| has_entries(*node));
-                let longest = filled.max_by_key(|(_, copy)| copy.end);
-                let longest = longest.map_or(refusal.node(), |(node, _)| node);
-                let facts = facts! { other = name(other), longest = name(longest) };
-                self.sentence(keys::CLUSTER_STEP_EMPTY, facts)
-            }
-            Refusal::OtherEpochs { .. } if self.has_controller() => {
-                self.sentence(keys::CLUSTER_OTHERWISE_UNCLEAN_MASTER, facts! {})
-            }
-            _ => Sentence::default(),
-        };
-        let replaces_store = match refusal {
-            Refusal::Detached { .. } | Refusal::Unrelated { .. } | Refusal::NoWinner { .. } => true,
-            Refusal::StaleFolder { .. }
-            | Refusal::OtherEpochs { .. }
-            | Refusal::UnreadEpochs { .. } => false,
-        };
-        let identity = match self
-            .diagnosis
-            .comparison
-            .identity
-            .filter(|_| replaces_store)
-        {
-            Some(IdentityKind::BrokerIdentity) => Some(keys::CLUSTER_STEP_KEEP_BROKER_IDENTITY),
-            Some(IdentityKind::DledgerId) => Some(keys::CLUSTER_STEP_KEEP_DLEDGER_ID),
-            Some(IdentityKind::NodeId) | None => None,
-        };
-        let identity = identity.map_or_else(Sentence::default, |key| self.sentence(key, facts! {}));
-        // The identity belongs to the text that replaces a store.
-        let (reason, otherwise) = match refusal {
-            Refusal::Detached { .. } => (Sentence::default(), otherwise.then(identity)),
-            _ => (identity, otherwise),
-        };
+        let starts_broker = key == keys::CLUSTER_STEP_EPOCHS;
+        let election = (starts_broker && self.has_controller())
+            .then(|| self.sentence(keys::CLUSTER_OTHERWISE_UNCLEAN_MASTER, facts! {}));
+        let identity = (key == keys::CLUSTER_STEP_CHOOSE).then(|| self.keep_identity());
         let order = self.plain_step(key, facts);
         // Only RocketMQ's nodes have fixed roles or a controller that elects them.
         let own = Some(order.otherwise).filter(|_| !self.diagnosis.comparison.has_partitions);
+        let sentence = order.sentence.then(identity.unwrap_or_default());
         Some(DescribedStep {
-            otherwise: own.unwrap_or_default().then(otherwise),
-            starts_broker: matches!(refusal, Refusal::OtherEpochs { .. }),
-            ..step(order.sentence.then(reason), Vec::new(), [])
+            otherwise: own.unwrap_or_default().then(election.unwrap_or_default()),
+            starts_broker,
+            ..step(sentence, Vec::new(), [])
         })
     }
+
+    /// Returns the step for a copy that ends before the one on `other` begins.
+    fn step_past_gap(
+        &self,
+        log: &ComparedLog,
+        other: usize,
+        is_left_out: bool,
+        mut facts: Facts,
+    ) -> DescribedStep {
+        let (order, otherwise) = if self.is_emptied(log, other) {
+            let copies = log.nodes.iter().enumerate();
+            let filled = copies.filter(|(node, _)| has_entries(log, *node));
+            let longest = filled.max_by_key(|(_, copy)| copy.end);
+            let longest = longest.map_or(log.leader, |(node, _)| node);
+            facts.extend(facts! { longest = Fact::path(self.name(longest)) });
+            (keys::CLUSTER_STEP_JOIN, keys::CLUSTER_STEP_EMPTY)
+        } else if is_left_out {
+            (keys::CLUSTER_STEP_JOIN, keys::CLUSTER_STEP_GIVE_UP)
+        } else {
+            (keys::CLUSTER_STEP_REPLACE, keys::CLUSTER_OTHERWISE_REPLACE)
+        };
+        // The identity belongs to the text that replaces a store.
+        let [order, otherwise] = [order, otherwise].map(|key| match key {
+            keys::CLUSTER_STEP_JOIN | keys::CLUSTER_OTHERWISE_REPLACE => {
+                self.sentence(key, facts.clone())
+            }
+            _ => self.sentence(key, facts.clone()).then(self.keep_identity()),
+        });
+        DescribedStep {
+            otherwise,
+            ..step(order, Vec::new(), [])
+        }
+    }
+
+    /// Says how a node keeps its own identity when its store is replaced.
+    fn keep_identity(&self) -> Sentence {
+        let key = match self.diagnosis.comparison.identity {
+            Some(IdentityKind::BrokerIdentity) => keys::CLUSTER_STEP_KEEP_BROKER_IDENTITY,
+            Some(IdentityKind::DledgerId) => keys::CLUSTER_STEP_KEEP_DLEDGER_ID,
+            Some(IdentityKind::NodeId) | None => return Sentence::default(),
+        };
+        self.sentence(key, facts! {})
+    }
+}
+
+fn has_entries(log: &ComparedLog, node: usize) -> bool {
+    log.nodes
+        .get(node)
+        .is_some_and(|copy| copy.start < copy.end)
 }

@@ -59,24 +59,33 @@ impl ClusterWords<'_> {
 
     /// Returns what the steps assume, the most important first.
     pub(super) fn questions(&self) -> Vec<OpenQuestion> {
+        let (diagnosis, comparison) = (self.diagnosis, self.diagnosis.comparison);
         let absent = self.indexes_where(|problem| problem.cause == ClusterCause::Absent);
-        let resends = self.diagnosis.comparison.resend_from_ms.is_some()
-            && !self.diagnosis.needs(Need::Obstacle);
-        let questions = [
-            (!absent.is_empty()).then_some((
-                keys::QUESTION_NODES_RETURN,
-                keys::ASK_NODES_RETURN,
-                absent,
-            )),
-            resends.then_some((keys::QUESTION_HOSTS_DOWN, keys::ASK_HOSTS_DOWN, Vec::new())),
-        ];
-        let word = |(text, ask, problems)| OpenQuestion {
+        let is_blocked = diagnosis.needs(Need::Obstacle);
+        let may_lack_nodes = comparison.is_membership_unknown && absent.is_empty() && !is_blocked;
+        let resends = comparison.resend_from_ms.is_some() && !is_blocked;
+        let question = |text, ask, problems, other_answer| OpenQuestion {
             text: step(self.sentence(text, facts! {}), problems, []),
             ask: self.sentence(ask, facts! {}),
             assumes_yes: true,
-            other_answer: OtherAnswer::Amends,
+            other_answer,
         };
-        questions.into_iter().flatten().map(word).collect()
+        let questions = [
+            self.question_about_older_files(),
+            (!absent.is_empty()).then(|| {
+                let (text, ask) = (keys::QUESTION_NODES_RETURN, keys::ASK_NODES_RETURN);
+                question(text, ask, absent, OtherAnswer::Amends)
+            }),
+            may_lack_nodes.then(|| {
+                let (text, ask) = (keys::QUESTION_ALL_NODES, keys::ASK_ALL_NODES);
+                question(text, ask, Vec::new(), OtherAnswer::Replaces)
+            }),
+            resends.then(|| {
+                let (text, ask) = (keys::QUESTION_HOSTS_DOWN, keys::ASK_HOSTS_DOWN);
+                question(text, ask, Vec::new(), OtherAnswer::Amends)
+            }),
+        ];
+        questions.into_iter().flatten().collect()
     }
 
     fn completes_input(&self, step: &DescribedStep) -> bool {
@@ -85,7 +94,7 @@ impl ClusterWords<'_> {
         problems.any(limits_result)
     }
 
-    fn indexes_where(&self, test: impl Fn(&ClusterProblem<'_>) -> bool) -> Vec<usize> {
+    pub(super) fn indexes_where(&self, test: impl Fn(&ClusterProblem<'_>) -> bool) -> Vec<usize> {
         let problems = self.diagnosis.problems.iter().enumerate();
         let matching = problems.filter(|(_, problem)| test(problem));
         matching.map(|(index, _)| index).collect()
@@ -252,7 +261,11 @@ impl ClusterWords<'_> {
 
     fn startup_steps(&self) -> Vec<DescribedStep> {
         let (comparison, mut steps) = (self.diagnosis.comparison, Vec::new());
-        if self.diagnosis.stops_consumers() {
+        let reports = comparison.nodes.iter().map(|node| &node.report);
+        let mut later = reports.flat_map(|report| &report.later_findings);
+        if !self.advises_repair() && later.any(|it| it.is(FindingRole::SetsOffsets)) {
+            steps.push(self.plain_step(keys::FIX_STOP_CONSUMERS, facts! {}));
+        } else if self.diagnosis.stops_consumers() {
             steps.push(self.plain_step(keys::CLUSTER_STEP_STOP_CONSUMERS, facts! {}));
         }
         if !comparison.gone.ids.is_empty() {
@@ -391,6 +404,6 @@ fn times_of_holes<'p>(
     times.reduce(|all, one| all.start.min(one.start)..all.end.max(one.end))
 }
 
-fn limits_result(problem: &ClusterProblem<'_>) -> bool {
+pub(super) fn limits_result(problem: &ClusterProblem<'_>) -> bool {
     matches!(problem.cause, ClusterCause::Own(own) if own.limits_result)
 }

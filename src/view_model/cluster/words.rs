@@ -290,19 +290,12 @@ impl ClusterWords<'_> {
         let rebooted = comparison.nodes.iter().filter(|node| node.host_went_down);
         let finds_leader = rebooted.count() == 1 && comparison.nodes.len() > 1;
         let is_stuck = !finds_leader && self.diagnosis.action() == AdvisedAction::Start;
-        let may_lack_nodes = comparison.is_membership_unknown
-            && !self.diagnosis.has(ClusterCause::Absent)
-            && !self.diagnosis.needs(Need::Obstacle);
         // A controller that has restarted too can give the master its old epoch again.
         let may_repeat_epoch = self.has_controller()
             && comparison.resend_from_ms.is_some()
             && comparison.nodes.len() > 1
             && self.diagnosis.action() == AdvisedAction::Start;
         let notes = [
-            (
-                keys::CLUSTER_NOTE_MEMBERS,
-                self.nodes_where(|_| may_lack_nodes),
-            ),
             (
                 keys::CLUSTER_NOTE_OLDER,
                 logs(|log| {

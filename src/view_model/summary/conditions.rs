@@ -29,7 +29,10 @@ pub(super) fn advice_conditions(context: &SummaryContext<'_>) -> Vec<Sentence> {
         conditions.push(describe_unchecked_parts(outcome, language));
     }
     if let Some(plan) = context.advised_plan() {
-        conditions.extend(plan_conditions(plan, language));
+        let mut steps = context.diagnosis.steps().iter();
+        let has_step = steps.any(|step| step.is_for(FindingRole::NeedsLeader));
+        let is_said = |note: &Finding| has_step && note.is(FindingRole::NeedsLeader);
+        conditions.extend(conditions_except(plan, language, is_said));
         conditions.extend(price_of_repair(
             context,
             context.applied_plan().unwrap_or(plan),
@@ -97,6 +100,14 @@ fn price_of_repair(context: &SummaryContext<'_>, plan: &Plan) -> Option<Sentence
 /// Returns the short forms of the conditions that come from the advised plan itself. The plan's own
 /// description has their full texts.
 pub fn plan_conditions(plan: &Plan, language: Language) -> Vec<Sentence> {
+    conditions_except(plan, language, |_| false)
+}
+
+fn conditions_except(
+    plan: &Plan,
+    language: Language,
+    is_said: impl Fn(&Finding) -> bool,
+) -> Vec<Sentence> {
     // The headline already says what blocks consumers if the store is started as it is.
     let mut conditions = if plan.is_unrepaired() {
         Vec::new()
@@ -112,7 +123,7 @@ pub fn plan_conditions(plan: &Plan, language: Language) -> Vec<Sentence> {
     let is_step = |note: &Finding| steps.iter().any(|role| note.is(*role));
     let notes = plan.notes.iter();
     let mut notes: Vec<&Finding> = notes
-        .filter(|note| !note.has_cure(Cure::ChoosePlan) && !is_step(note))
+        .filter(|note| !note.has_cure(Cure::ChoosePlan) && !is_step(note) && !is_said(note))
         .collect();
     notes.dedup_by_key(|note| note.id.clone());
     conditions.extend(notes.into_iter().map(|note| {

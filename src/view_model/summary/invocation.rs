@@ -10,6 +10,7 @@ pub(super) const AFTER_REPAIR: &str = "--after-repair";
 pub(super) const AS_ONLY_COPY: &str = "--replicas 1";
 /// Stands for the other nodes in a command.
 const OTHER_NODES: &str = "HOST:PATH...";
+const VERSION_TO_FILL_IN: &str = "--broker VERSION";
 /// The options of one node that also hold for the others.
 const OPTIONS_OF_ALL_NODES: [&str; 3] = ["--broker", "--at", "--disk-usage"];
 
@@ -150,7 +151,7 @@ impl Invocation {
         let number = plan.map(|number| format!("--plan {number}"));
         let settling = [
             (Subject::Role, "--replicas 1"),
-            (Subject::Version, "--broker VERSION"),
+            (Subject::Version, VERSION_TO_FILL_IN),
         ];
         let settling = settling.iter().filter(|(it, _)| unsettled.contains(it));
         let target = match self.is_archived {
@@ -177,6 +178,10 @@ impl ShellCommand {
     /// Returns true if the command answers for the store after its repair.
     pub fn is_after_repair(&self) -> bool {
         self.words.iter().any(|word| word == AFTER_REPAIR)
+    }
+
+    pub(super) fn lacks_version(&self) -> bool {
+        self.words.iter().any(|word| word == VERSION_TO_FILL_IN)
     }
 }
 

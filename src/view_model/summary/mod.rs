@@ -111,21 +111,21 @@ pub struct Summary {
 }
 
 impl Summary {
-    /// Says which of several causes the repair cures, if their sentences state no cost. This is for
+    /// Says which of several causes the repair cures, if one of them states no cost. This is for
     /// a view that has no column of costs.
     #[doc(hidden)]
     pub fn cured_causes(&self, language: Language) -> Option<Sentence> {
         let faults = Vec::from_iter(self.causes.iter().filter(|cause| !cause.is_downtime));
         let is_cured = |cause: &ListedCause| cause.costs.is_avoided(language);
-        let unsaid = (1usize..).zip(&faults);
-        let unsaid = unsaid.filter(|(_, cause)| is_cured(cause) && cause.sentence == cause.brief);
-        let numbers = Vec::from_iter(unsaid.map(|(number, _)| number.to_string()));
+        let cured = (1usize..).zip(&faults).filter(|(_, cause)| is_cured(cause));
+        let is_unsaid = (cured.clone()).any(|(_, cause)| cause.sentence == cause.brief);
+        let numbers = Vec::from_iter(cured.map(|(number, _)| number.to_string()));
         let names = numbers.join(language.text(keys::LOSSES_AND));
         let key = match faults.iter().all(|cause| is_cured(cause)) {
             true => keys::CAUSE_REPAIRED_ALL,
             false => keys::CAUSE_REPAIRED,
         };
-        (faults.len() > 1 && !numbers.is_empty() && self.has_repair_command())
+        (faults.len() > 1 && is_unsaid && self.has_repair_command())
             .then(|| language.sentence(key, &facts! { n = numbers.len(), names = names }))
     }
 

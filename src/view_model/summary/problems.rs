@@ -269,7 +269,10 @@ fn describe_cost(
     let rest = repaired.as_ref().map(lost);
     let (key, cost) = match (as_it_is.filter(|cost| lost(cost) > 0), repaired) {
         (Some(cost), None) => (keys::COST_LOST, cost),
-        (Some(cost), _) if rest == Some(lost(&cost)) => (keys::COST_EITHER_WAY, cost),
+        (Some(cost), _) if rest == Some(lost(&cost)) => match context.applied_plan() {
+            Some(_) => (keys::COST_EITHER_WAY, cost),
+            None => (keys::COST_LOST, cost),
+        },
         (Some(cost), _) if rest == Some(0) => (keys::COST_ALL_SAVED, cost),
         (Some(cost), _) => (keys::COST_SOME_SAVED, cost),
         (None, Some(cost)) if lost(&cost) > 0 => (keys::COST_AFTER_REPAIR, cost),

@@ -79,6 +79,7 @@ impl StepWords<'_> {
             StepKind::Apply(remedies) | StepKind::AfterStartup(remedies) => {
                 return self.describe_remedies(remedies);
             }
+            StepKind::CheckFiles => self.run(keys::FIX_CHECK_FILES, facts! {}, "check", &[]),
             StepKind::CheckLimits => return self.limits(),
             StepKind::Assess if context.outcome.end.gets_ready() => self.text(keys::FIX_ASSESS),
             StepKind::Assess => self.without_plans(),
@@ -91,6 +92,7 @@ impl StepWords<'_> {
             StepKind::ExportIntact(n) => self.export_intact(*n),
             StepKind::ExportUndone(remedies) => self.export_undone(remedies),
             StepKind::KeepExpired(remedies) => self.keep_expired(remedies),
+            StepKind::StopConsumers => self.text(keys::FIX_STOP_CONSUMERS),
             StepKind::Start if self.steps.len() == 1 => DescribedStep {
                 in_prose: Sentence::default(),
                 ..self.text(keys::FIX_START)
@@ -120,9 +122,10 @@ impl StepWords<'_> {
             [Remedy::CompleteInput, ..] => return self.limits(),
             [Remedy::Settings { plan }, ..] => return self.settings(*plan),
             [Remedy::Restore, ..] => {
-                let best = context.plans.first().into_iter();
-                let orders = best.flat_map(|plan| plans::instructions(plan, context.language));
-                return orders.map(plain).collect();
+                return context
+                    .plans
+                    .first()
+                    .map_or_else(Vec::new, |it| self.restore(it));
             }
             [
                 Remedy::OtherInput | Remedy::RemoveObstacle | Remedy::Unblock,
@@ -132,15 +135,25 @@ impl StepWords<'_> {
             [Remedy::Offer { plan, .. }, ..] => self.offer(*plan),
             [Remedy::Export, ..] => {
                 let options = ["--lost", "-o lost.jsonl"];
-                let mut questions = context.diagnosis.questions().iter();
-                let is_reserve = questions.any(|it| it.assumption == Assumption::StaysStopped);
-                let purpose = is_reserve.then(|| context.text(keys::FIX_EXPORT_RESERVE));
+                let purpose = self
+                    .has_reserve()
+                    .then(|| context.text(keys::FIX_EXPORT_RESERVE));
                 self.run(keys::FIX_EXPORT, facts! {}, "export", &options)
                     .with_reason(purpose.unwrap_or_default())
             }
             [Remedy::ListLosses, ..] => self.list_of_losses(),
         };
         vec![one]
+    }
+
+    /// Returns the orders of a plan that restores files, with its warnings about that copy.
+    fn restore(&self, plan: &Plan) -> Vec<DescribedStep> {
+        let language = self.context.language;
+        let warnings = plan.notes.iter().map(|note| language.finding(note));
+        let mut warnings = join_sentences(warnings);
+        let orders = plans::instructions(plan, language).into_iter();
+        let steps = orders.map(|order| plain(order.then(warnings.take().unwrap_or_default())));
+        steps.collect()
     }
 
     fn without_plans(&self) -> DescribedStep {
@@ -218,6 +231,8 @@ impl StepWords<'_> {
         match context.losses.readable {
             _ if context.diagnosis.action() != AdvisedAction::Start => list,
             _ if context.saved_by_unverified_repair() > 0 => list,
+            // Beside a step that repairs something else, "no repair" would read as a contradiction.
+            _ if context.applied_plan().is_some() => list,
             0 => list.with_reason(context.text(keys::FIX_BEYOND_REPAIR)),
             _ => list.with_reason(context.text(keys::FIX_NO_KNOWN_REPAIR)),
         }
@@ -247,9 +262,20 @@ impl StepWords<'_> {
 
     fn resend(&self) -> DescribedStep {
         let is_listed = self.steps.iter().any(AdvisedStep::lists_losses);
-        let reason = is_listed.then(|| self.context.text(keys::FIX_SEND_ONCE));
+        let reasons = [
+            self.has_reserve().then_some(keys::FIX_RESEND_NOT_RESERVE),
+            is_listed.then_some(keys::FIX_SEND_ONCE),
+        ];
+        let reasons = reasons.into_iter().flatten();
+        let reasons = join_sentences(reasons.map(|key| self.context.text(key)));
         self.text(keys::FIX_RESEND)
-            .with_reason(reason.unwrap_or_default())
+            .with_reason(reasons.unwrap_or_default())
+    }
+
+    /// Returns true if the first export has messages that the repair then puts back.
+    fn has_reserve(&self) -> bool {
+        let mut questions = self.context.diagnosis.questions().iter();
+        questions.any(|it| it.assumption == Assumption::StaysStopped)
     }
 
     /// Returns the `options` of a command that selects what stays lost after the steps.
@@ -330,9 +356,13 @@ impl StepWords<'_> {
     }
 
     fn repair_order(&self, plan: usize) -> DescribedStep {
-        let command = Some(self.repair_command(plan));
-        let mut step = worded_with_command(self.context, keys::FIX_REPAIR, facts! {}, command);
-        step.detail = self.changes_of(plan);
+        let (context, command) = (self.context, self.repair_command(plan));
+        let broker = &context.outcome.broker;
+        let facts = facts! { example = broker.release_option(&broker.release) };
+        let placeholder =
+            (command.lacks_version()).then(|| context.sentence(keys::FIX_VERSION, &facts));
+        let mut step = worded_with_command(context, keys::FIX_REPAIR, facts! {}, Some(command));
+        step.detail = self.changes_of(plan).then(placeholder.unwrap_or_default());
         step.sentence = step.sentence.then(step.detail.clone());
         step
     }

@@ -193,14 +193,14 @@ impl SummaryScreen<'_> {
             .take(MAX_WARNINGS)
     }
 
-    /// Suggests where to look further, if there is no advice or the user has asked for more.
+    /// Suggests where to look further, if the user has asked for more.
     fn next_command_lines(&self) -> Vec<String> {
         let mut commands = self.summary.steps.iter().flat_map(|step| &step.commands);
         let has_command = commands.any(|command| command.subcommand.is_some());
         let (introduction, name) = match self.summary.action {
             _ if has_command || self.outcome.end.kind == EndKind::Unreadable => return Vec::new(),
-            AdvisedAction::Unknown => (keys::SCREEN_NEXT_CHECK, "check"),
             _ if !self.layout.is_verbose => return Vec::new(),
+            AdvisedAction::Unknown => (keys::SCREEN_NEXT_CHECK, "check"),
             AdvisedAction::Start => (keys::SCREEN_NEXT_OFFSETS, "offsets"),
             _ => (keys::SCREEN_NEXT_PLAN, "plan"),
         };
