@@ -17,7 +17,7 @@ use crate::kafka::history::History;
 use crate::kafka::open::cluster_image::ClusterImage;
 use crate::kafka::open::replicas::NodeReplicationState;
 use crate::kafka::options::Settings;
-use crate::kafka::release::ReleaseBehavior;
+use crate::kafka::release::{ReleaseBehavior, SegmentReadMode};
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, exception_for_record_error};
 use crate::kafka::startup::load_log::PartitionLog;
 use crate::kafka::startup::parallel_crc::{BatchScanner, VerifiedBatches, is_compressed};
@@ -352,8 +352,8 @@ struct SimulatedConsumer {
     verified: Option<VerifiedSegment>,
     /// A second cursor over them, with which the broker finds the start of each fetch.
     headers: Option<VerifiedSegment>,
-    /// True once the consumer has met a compressed batch. From then on, the scan decompresses for
-    /// it.
+    /// True once the consumer has met a compressed batch in this segment. From then on, the scan
+    /// decompresses for it.
     needs_decompression: bool,
 }
 
@@ -550,6 +550,23 @@ fn fetch_with(
     Ok(None)
 }
 
+/// Returns the scanner with which a consumer begins to read a segment. It decompresses if the first
+/// batch needs that.
+pub(crate) fn consumer_scanner(
+    file: &dyn ReadAt,
+    path: &StorePath,
+    read_mode: SegmentReadMode,
+) -> Result<BatchScanner, ReadError> {
+    let batches = BatchReader::with_small_buffer(file, path, 0, file.size());
+    let mut batches = batches.with_read_mode(read_mode);
+    let mut begins_compressed = || match batches.next()? {
+        Some(batch) if batch.is_v2() => was_compressed_by_client(&mut batches, &batch),
+        _ => Ok(false),
+    };
+    let decompresses = none_if_thrown(begins_compressed())?.unwrap_or(false);
+    Ok(BatchScanner { decompresses })
+}
+
 /// Returns true for a compressed batch, unless a repair has padded it, which says nothing about the
 /// later ones.
 fn was_compressed_by_client(
@@ -621,6 +638,12 @@ impl SimulatedConsumer {
         };
         let mut batches = fetched.batches(&broker.policy);
         let may_verify_ahead = max_bytes == MAX_FETCH_BYTES && !batches.is_legacy();
+        let is_new_segment = (self.verified.as_ref()).is_none_or(|(path, _)| *path != fetched.path);
+        if may_verify_ahead && is_new_segment {
+            let read_mode = broker.policy.read_mode;
+            let scanner = consumer_scanner(&*fetched.file, &fetched.path, read_mode);
+            self.needs_decompression = scanner.map_err(ConsumerError::Read)?.decompresses;
+        }
         batches.verified = self.take_verified_batches(&fetched, may_verify_ahead);
         let start = batches.position();
         let result = self.consume_batches(&mut batches, &*fetched.file);
@@ -652,13 +675,10 @@ impl SimulatedConsumer {
             }
             _ if may_verify_ahead => {
                 let rest = fetched.start..fetched.file.size();
-                let headers = VerifiedBatches::for_range(
-                    &*fetched.file,
-                    rest.clone(),
-                    BatchScanner::default(),
-                );
-                self.headers = Some((fetched.path.clone(), headers));
-                VerifiedBatches::for_range(&*fetched.file, rest, BatchScanner { decompresses })
+                let scanner = BatchScanner { decompresses };
+                let scan = || VerifiedBatches::for_range(&*fetched.file, rest.clone(), scanner);
+                self.headers = Some((fetched.path.clone(), scan()));
+                scan()
             }
             _ => None,
         }

@@ -6,12 +6,14 @@
 //! deleted ones. Records after the last one in the files are reported only if the high watermark or
 //! a consumer group's committed offset is higher.
 
-use super::consumer::{DeliveredOffsets, LoadedBroker, ServedPartition, consume_partition};
+use super::consumer::{
+    DeliveredOffsets, LoadedBroker, ServedPartition, consume_partition, consumer_scanner,
+};
 use super::coordinator_log::TransactionCoordinatorLog;
 use super::log_end::CheckpointedEnds;
 use super::offset_evidence::{
     ConsecutiveBatches, DestroyedRange, InputSegment, KnownOffsetRange, MAX_MISSING_OFFSETS,
-    OffsetEvidence, ScannedOffsets, scan_known_offsets, scan_offsets,
+    OffsetEvidence, ScannedOffsets, scan_known_offsets, scan_offsets, scan_offsets_with,
 };
 use super::offset_set::OffsetSet;
 use super::transactions::{
@@ -27,6 +29,7 @@ use crate::kafka::format::record::{DecodedRecords, Record};
 use crate::kafka::ids;
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, max_records_in};
+use crate::kafka::startup::parallel_crc::BatchScanner;
 use crate::kafka::startup::{BrokerException, StartupContext};
 use crate::kafka::topics;
 use crate::model::result::effects::ReplicationRole;
@@ -252,11 +255,15 @@ impl LossScan<'_> {
         };
         served.start = start;
         let report_progress = &mut |bytes| self.broker.report_bytes_read(bytes);
+        let scanner_for = |segment: &InputSegment| match served.is_stray {
+            true => Ok(BatchScanner::default()),
+            false => consumer_scanner(&*segment.file, &segment.path, read_mode),
+        };
         let ScannedOffsets {
             runs,
             uncounted,
             outdated_fillers,
-        } = scan_offsets(&segments, read_mode, report_progress)?;
+        } = scan_offsets_with(&segments, read_mode, scanner_for, report_progress)?;
         if !outdated_fillers.is_empty() && !served.is_stray {
             self.record_outdated_fillers(&served)?;
         }

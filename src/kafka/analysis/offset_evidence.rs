@@ -15,6 +15,7 @@ use crate::kafka::format::batch::MARKER_BYTES;
 use crate::kafka::format::{legacy, record};
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, max_records_in};
+use crate::kafka::startup::parallel_crc::{BatchScanner, VerifiedBatches};
 use crate::kafka::startup::{BrokerException, none_if_thrown};
 use crate::model::Location;
 use crate::store::find::end_of_data;
@@ -195,6 +196,17 @@ pub(crate) fn scan_offsets(
     read_mode: SegmentReadMode,
     read: &mut dyn FnMut(u64),
 ) -> Result<ScannedOffsets, ReadError> {
+    scan_offsets_with(segments, read_mode, |_| Ok(BatchScanner::default()), read)
+}
+
+/// Like [`scan_offsets`], with a chosen scanner for each segment. A later scan with the same one
+/// need not read the segment again.
+pub(crate) fn scan_offsets_with(
+    segments: &[InputSegment],
+    read_mode: SegmentReadMode,
+    scanner_for: impl Fn(&InputSegment) -> Result<BatchScanner, ReadError>,
+    read: &mut dyn FnMut(u64),
+) -> Result<ScannedOffsets, ReadError> {
     let Some(first_segment) = segments.first() else {
         return Ok(ScannedOffsets::default());
     };
@@ -205,7 +217,8 @@ pub(crate) fn scan_offsets(
     for (number, segment) in segments.iter().enumerate() {
         let next_segment = segments.get(number.saturating_add(1));
         scanner.next_segment_base = next_segment.map(|segment| segment.base);
-        scanner.scan_segment(segment, read_mode)?;
+        let readers = SegmentReaders::new(segment, read_mode, scanner_for(segment)?);
+        scanner.scan_segment(readers)?;
         read(segment.file.size());
     }
     let mut runs = scanner.runs;
@@ -287,12 +300,14 @@ struct SegmentReaders<'s> {
 }
 
 impl<'s> SegmentReaders<'s> {
-    fn new(segment: &'s InputSegment, read_mode: SegmentReadMode) -> Self {
+    fn new(segment: &'s InputSegment, read_mode: SegmentReadMode, scanner: BatchScanner) -> Self {
         let InputSegment { path, file, .. } = segment;
         let open = || BatchReader::new(&**file, path, 0, file.size()).with_read_mode(read_mode);
+        let mut batches = open();
+        batches.verified = VerifiedBatches::for_range(&**file, 0..file.size(), scanner);
         Self {
             segment,
-            batches: open().with_parallel_crc_verification(&**file, 0..file.size()),
+            batches,
             lookahead: open(),
             finder: IntactBatchFinder::new(&**file, path),
         }
@@ -334,14 +349,9 @@ impl<'s> SegmentReaders<'s> {
 
 impl OffsetScanner {
     /// Records the offsets that one segment shows to have existed.
-    fn scan_segment(
-        &mut self,
-        segment: &InputSegment,
-        read_mode: SegmentReadMode,
-    ) -> Result<(), ReadError> {
-        let InputSegment { base, path, file } = segment;
+    fn scan_segment(&mut self, mut readers: SegmentReaders<'_>) -> Result<(), ReadError> {
+        let InputSegment { base, path, file } = readers.segment;
         let data_end = end_of_data(&**file, 0).map_err(|error| error.in_file(path.as_str()))?;
-        let mut readers = SegmentReaders::new(segment, read_mode);
         self.begin_segment(*base);
         let mut position = 0;
         while position < data_end {
