@@ -28,7 +28,7 @@ use std::mem::discriminant;
 #[doc(hidden)]
 pub struct ClusterDiagnosis<'c> {
     pub comparison: &'c ReplicaComparison,
-    /// The most serious comes first.
+    /// The most serious comes first, and what only expires comes last.
     pub(crate) problems: Vec<ClusterProblem<'c>>,
 }
 
@@ -122,6 +122,10 @@ impl ClusterProblem<'_> {
         }
     }
 
+    pub fn is_downtime(&self) -> bool {
+        matches!(self.cause, ClusterCause::Own(problem) if problem.is_downtime())
+    }
+
     /// Returns the number of messages that the steps export, because no log can keep them.
     pub fn exported(&self) -> u64 {
         match self.cause {
@@ -204,6 +208,7 @@ impl<'c> ClusterDiagnosis<'c> {
         {
             diagnosis.add_for_nodes(ClusterCause::Held, |node| node.held);
         }
+        diagnosis.problems.order_by_key(ClusterProblem::is_downtime);
         diagnosis
     }
 

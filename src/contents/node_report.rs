@@ -55,6 +55,13 @@ pub struct NodeProblem {
     pub(crate) rank: usize,
 }
 
+impl NodeProblem {
+    /// Returns true if only the time since the shutdown causes the problem.
+    pub(crate) fn is_downtime(&self) -> bool {
+        self.labels.values().any(|labels| labels.is_downtime)
+    }
+}
+
 /// The parts of a problem's description. Only `cause` and `precaution` contain the user's names.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]

@@ -21,7 +21,7 @@ impl ClusterIncident {
         let cause = match diagnosis
             .problems
             .iter()
-            .min_by_key(|problem| !problem.is_serious())
+            .min_by_key(|problem| (problem.is_downtime(), !problem.is_serious()))
         {
             Some(problem) => words.brief_cause(problem).first_sentence(),
             None => words.sentence(keys::CLUSTER_INCIDENT_EQUAL, facts! {}),

@@ -2,7 +2,8 @@
 
 use crate::advice::{Problem, concerns_log_entries};
 use crate::contents::node_report::{NodeProblem, NodeReport, ProblemLabels};
-use crate::language::Language;
+use crate::facts;
+use crate::language::{Language, keys};
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::problem::Remedy;
 use crate::view_model::Tone;
@@ -41,6 +42,7 @@ pub(crate) fn describe(
                     labels.precaution = precaution(
                         own_steps(&summary.steps, &summary.steps_without_copy),
                         cause,
+                        language,
                     );
                 }
                 problem.labels.insert(tag(), labels);
@@ -86,7 +88,7 @@ fn labels(
 }
 
 /// Returns the step for `cause`, if it is the only one before the startup.
-fn precaution(steps: &[DescribedStep], cause: &ListedCause) -> Option<String> {
+fn precaution(steps: &[DescribedStep], cause: &ListedCause, language: Language) -> Option<String> {
     let before_startup = steps.iter().take_while(|step| !step.starts_broker);
     let mut own =
         before_startup.filter(|step| step.problems.iter().any(|it| cause.problems.contains(it)));
@@ -96,12 +98,12 @@ fn precaution(steps: &[DescribedStep], cause: &ListedCause) -> Option<String> {
         .commands
         .iter()
         .all(|command| command.subcommand.is_some());
-    is_complete.then(|| {
-        step.in_prose
-            .clone()
-            .then(step.otherwise.clone())
-            .to_string()
-    })
+    let mut text = step.in_prose.clone();
+    // The command has the paths of the host that runs it.
+    if !step.commands.is_empty() {
+        text = text.then(language.sentence(keys::CLUSTER_STEP_OWN_COMMAND, &facts! {}));
+    }
+    is_complete.then(|| text.then(step.otherwise.clone()).to_string())
 }
 
 fn problems_of<'d>(

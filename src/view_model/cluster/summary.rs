@@ -41,7 +41,7 @@ impl ClusterWords<'_> {
                 brief: self.brief_cause(problem),
                 problems: vec![index],
                 costs: cost_labels(self, problem),
-                is_downtime: self.own_labels(problem).is_some_and(|it| it.is_downtime),
+                is_downtime: problem.is_downtime(),
             });
         let action = self.diagnosis.action();
         let answer = Answer {

@@ -236,16 +236,18 @@ impl Picture<'_> {
             }
             _ => names.join(", "),
         };
+        let own = |problem: &str| {
+            let facts = facts! { nodes = place.clone(), problem = problem.to_owned() };
+            language.plain(keys::CLUSTER_OWN, &facts)
+        };
         match problem.cause {
-            ClusterCause::Own(own)
-                if let Some(labels) = own.labels.get(language.tag())
+            _ if problem.is_downtime() => own(&language.plain(keys::HARM_RETENTION, &facts! {})),
+            ClusterCause::Own(problem)
+                if let Some(labels) = problem.labels.get(language.tag())
                     && let Some(cost) = labels.as_it_is.first()
                     && cost != language.text(keys::HARM_UNKNOWN) =>
             {
-                language.plain(
-                    keys::CLUSTER_OWN,
-                    &facts! { nodes = place, problem = cost.clone() },
-                )
+                own(cost)
             }
             ClusterCause::Absent => language.text(keys::CLUSTER_PICTURE_ABSENT).to_owned(),
             _ if names.is_empty() => language.text(keys::CLUSTER_PICTURE_ALL_NODES).to_owned(),
@@ -255,7 +257,9 @@ impl Picture<'_> {
 
     fn tone_of(&self, problem: &ClusterProblem<'_>) -> Tone {
         let is_cured = self.state == StoreState::Repaired && problem.lost.advised <= Some(0);
-        match (is_cured, problem.is_serious()) {
+        let is_worst = |it: &ClusterProblem<'_>| it.is_serious() && !it.is_downtime();
+        let is_minor = problem.is_downtime() && self.diagnosis.problems.iter().any(is_worst);
+        match (is_cured, problem.is_serious() && !is_minor) {
             (true, _) => Tone::Trusted,
             (false, true) => Tone::Lost,
             (false, false) => Tone::Warn,
