@@ -17,6 +17,8 @@ pub struct Pin {
     pub tone: Tone,
     /// It has at least one site.
     pub sites: Vec<Site>,
+    /// True if retention deletes files, which the picture then marks.
+    pub(crate) expires: bool,
 }
 
 /// One place of a problem.

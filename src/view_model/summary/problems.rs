@@ -4,7 +4,7 @@
 use super::cause::{describe_cause, describe_consequences};
 use super::cost_labels::{CostLabels, cost_labels, uncertain_costs};
 use super::names::{join_names, list_names, mentions, same_applies_to, subject_of};
-use super::sites::site_of;
+use super::sites::{is_retention, site_of};
 use super::{SummaryContext, join_sentences};
 use crate::collections::{Order, SortedSet};
 use crate::decode::num::long_of;
@@ -173,6 +173,7 @@ pub(super) fn pins(context: &SummaryContext<'_>, causes: &[ListedCause]) -> Vec<
         Pin {
             number,
             tone: cause.costs.tone,
+            expires: problems.clone().any(is_retention),
             sites: problems.map(|it| site_of(context, it)).collect(),
         }
     };

@@ -46,6 +46,12 @@ pub(super) fn site_of(context: &SummaryContext<'_>, problem: &Problem) -> Site {
     }
 }
 
+/// Returns true if the problem is that retention deletes log files.
+pub(super) fn is_retention(problem: &Problem) -> bool {
+    let mut findings = problem.findings.iter();
+    findings.any(|it| it.harm() == Some(Harm::Retention) || it.is(FindingRole::UnreadExpires))
+}
+
 /// Returns the partition that a problem is in, or the commit log.
 fn log_of(outcome: &Outcome, problem: &Problem, place: Option<&Location>) -> Option<String> {
     let partition_of = |path: &str| {
@@ -97,10 +103,8 @@ fn kind_beside_commit_log(
     place: Option<&Location>,
 ) -> SiteKind {
     let topic_of = |queue: &str| queue.rsplit_once('/').map_or(queue, |it| it.0).to_owned();
-    let is_retention = (problem.findings.iter())
-        .any(|it| it.harm() == Some(Harm::Retention) || it.is(FindingRole::UnreadExpires));
-    let expiring =
-        (outcome.files.iter()).find(|it| is_retention && it.goes.is_some() && it.is_log_file());
+    let expiring = (outcome.files.iter()).find(|it| it.goes.is_some() && it.is_log_file());
+    let expiring = expiring.filter(|_| is_retention(problem));
     let (path, offset) = match (expiring, &problem.scope, place) {
         (Some(file), ..) => (&file.path, 0),
         (_, Scope::Topic { name }, _) => return SiteKind::Row(name.clone()),

@@ -19,8 +19,8 @@ pub fn most_affected_log<'d>(input: &DiagramInput<'d>) -> &'d str {
     partition.map_or("", |member| &member.name)
 }
 
-/// Returns the log that the tracks open on: the most affected one, unless its losses come from damage
-/// in another. If no partition loses a record, it is that of the first problem with one.
+/// Returns the log that the tracks open on: the most affected one, unless its losses come from
+/// damage in another. If no partition loses a record, it is that of the first problem with one.
 pub fn first_log<'d>(input: &DiagramInput<'d>, pins: &'d [Pin]) -> &'d str {
     let worst = most_affected_log(input);
     let loses = input.data.members().next().is_some_and(|it| it.lost > 0);

@@ -365,7 +365,7 @@ impl<'c> Canvas<'c> {
                 names.push((range.from, "damage-name", label));
             }
         }
-        if let Some(expiry) = Expiry::of(&input, log).filter(|_| self.options.is_final) {
+        if let Some(expiry) = Expiry::of(self, log) {
             self.add(expiry.draw(row));
             let label = (expiry.from, "expiry-name", expiry.label(self));
             names.extend((expiry.from < row.scale.to).then_some(label));

@@ -2,7 +2,7 @@
 
 use super::canvas::{Canvas, LINE, bars};
 use super::queues::{ROW_GAP, ROW_HEIGHT, row_capacity};
-use super::retention::Expiry;
+use super::retention::{self, Expiry};
 use super::{TrackOptions, close_up, problems};
 use crate::collections::Order;
 use crate::decode::num::long_len;
@@ -73,8 +73,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) {
     canvas.add([path("line", format_args!("M0 {rule}H{}", options.width))]);
 }
 
-/// Returns the user's and the internal partitions. A damaged one comes first, even if it loses no known
-/// record or others lose more.
+/// Returns the user's and the internal partitions. A damaged one comes first, even if it loses no
+/// known record or others lose more.
 fn faulty_first(canvas: &Canvas<'_>) -> [Vec<TopicOrPartition>; 2] {
     let data = canvas.input.data;
     let first = super::axis::first_log(&canvas.input, canvas.pins.all);
@@ -109,11 +109,16 @@ fn draw_list_row(canvas: &mut Canvas<'_>, row: &DiagramRow<'_>) {
                 &track,
                 problems::ranges_with_damage(canvas, &log).into_iter(),
             );
-            let expiry = Expiry::of(&input, log.name).filter(|_| is_final);
-            shapes.extend(expiry.and_then(|it| it.draw(&track)));
+            shapes.extend(Expiry::of(canvas, log.name).and_then(|it| it.draw(&track)));
             shapes
         }
-        None => draw_collapsed_partitions(&input, row, (state, is_final), &track),
+        None => {
+            let mut shapes = draw_collapsed_partitions(&input, row, (state, is_final), &track);
+            let mut members = row.members.iter();
+            let expires = members.any(|it| Expiry::of(canvas, &it.name).is_some());
+            shapes.extend(expires.then(|| retention::frame(&track, (0.0, track.scale.width))));
+            shapes
+        }
     };
     if shapes.is_empty() {
         const PIN_CLEARANCE: f64 = 24.0;

@@ -4,7 +4,6 @@ use super::canvas::Canvas;
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::keys;
-use crate::view_model::diagram::DiagramInput;
 use crate::view_model::diagram::log_row::RowGeometry;
 use crate::view_model::diagram::partition_log::PartitionLog;
 use crate::view_model::diagram::svg::{Element, VerticalExtent, rect};
@@ -17,9 +16,10 @@ pub(super) struct Expiry {
 }
 
 impl Expiry {
-    pub fn of(input: &DiagramInput<'_>, log: &str) -> Option<Self> {
-        let expiring = &input.data.expiring;
-        expiring.first()?;
+    /// Returns `None` for routine retention, which no problem explains to the reader.
+    pub fn of(canvas: &Canvas<'_>, log: &str) -> Option<Self> {
+        let (input, expiring) = (&canvas.input, &canvas.input.data.expiring);
+        (canvas.pins.all.iter()).find(|pin| pin.expires && canvas.options.is_final)?;
         let ranges = match PartitionLog::named(input, log) {
             Some(partition) => {
                 let segments = partition.segments().into_iter();
@@ -43,12 +43,7 @@ impl Expiry {
 
     /// Draws a frame around the files, if they are in view.
     pub fn draw(&self, row: &RowGeometry) -> Option<Element> {
-        let (x, width) = row.scale.pixel_extent(self.from, self.to, 3.0);
-        let band = VerticalExtent {
-            y: row.band.y - 1.5,
-            height: row.band.height + 3.0,
-        };
-        let frame = rect("expires", (row.left + x, width), band);
+        let frame = frame(row, row.scale.pixel_extent(self.from, self.to, 3.0));
         row.scale.overlaps(self.from, self.to).then_some(frame)
     }
 
@@ -60,4 +55,13 @@ impl Expiry {
             false => label,
         }
     }
+}
+
+/// Draws the frame that marks expiring files, from `x` within the row.
+pub(super) fn frame(row: &RowGeometry, (x, width): (f64, f64)) -> Element {
+    let band = VerticalExtent {
+        y: row.band.y - 1.5,
+        height: row.band.height + 3.0,
+    };
+    rect("expires", (row.left + x, width), band)
 }
