@@ -197,7 +197,13 @@ fn metadata_lines(report: &ReportContext<'_>) -> Vec<(&'static str, String)> {
             .plain(keys::REPORT_ASSUMED, &facts! { release = release });
     }
     let made = report.options.made_ms.map(numbers::time);
-    let at = report.evidence.asked.at.map(numbers::time);
+    let at = report.evidence.asked.at.map(|at| {
+        let facts = facts! { time = numbers::time(at) };
+        match last_write(report) > Some(at) {
+            true => report.language.plain(keys::REPORT_BEFORE_WRITE, &facts),
+            false => numbers::time(at),
+        }
+    });
     let lines = [
         (keys::REPORT_RELEASE, Some(release)),
         (

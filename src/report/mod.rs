@@ -170,7 +170,8 @@ fn prepare_evidence(
     // A report does not include the broker's in-memory state.
     evidence.outcome.state = None;
     // The findings from opening the store come before those of its recovery.
-    let open_findings = std::mem::take(&mut evidence.findings);
+    let mut open_findings = std::mem::take(&mut evidence.findings);
+    open_findings.retain(|finding| !evidence.outcome.findings.contains(finding));
     evidence.outcome.findings.splice(0..0, open_findings);
     remove_unused_inputs(evidence);
     if !options.with_names {

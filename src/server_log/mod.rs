@@ -41,7 +41,7 @@ pub use compare::{
 pub use interrupted::RecoveryLogMarkers;
 pub(crate) use interrupted::find_interrupted_recoveries;
 
-use crate::model::replay::fact::Facts;
+use crate::model::replay::fact::{Fact, Facts};
 use crate::model::replay::trace::{LogLevel, LogLine, RedactableName};
 
 /// The name of the file that holds the text that a user has pasted into the page.
@@ -185,7 +185,19 @@ pub(crate) fn values_from_matching_lines(
             let mut facts = wordings
                 .iter()
                 .find_map(|wording| template::extract_values(wording, &line.message))?;
-            facts.insert("time".into(), crate::model::Fact::text(line.time));
+            facts.insert("time".into(), time_fact(line.time));
             Some(facts)
         })
+}
+
+/// Returns a line's time for a sentence. Redaction keeps it, unless the layout puts words there.
+fn time_fact(time: impl Into<String>) -> Fact {
+    let time = time.into();
+    match time
+        .chars()
+        .all(|it| it.is_ascii_digit() || "-:.,/+ TZ".contains(it))
+    {
+        true => Fact::word(time),
+        false => Fact::text(time),
+    }
 }

@@ -147,3 +147,43 @@ fn a_picture_names_the_steps_and_calls_no_loss_what_is_fetched_or_deleted() {
     assert!(svg.contains("Fetched again") && !svg.contains("not served"));
     assert!(!svg.contains("offsets damaged or missing"));
 }
+
+#[test]
+fn what_expires_has_the_last_number_in_a_clusters_picture_as_in_its_text() {
+    let svg = picture(
+        &incident("rocketmq-equal-but-not-ready"),
+        "store/m store/s --at 2027-01-04T12:00Z --disk-usage 10",
+    );
+    let (fault, expiry) = (svg.find("are skipped<"), svg.find(": Files expire<"));
+    assert!(fault.is_some() && fault < expiry, "{svg}");
+}
+
+#[test]
+fn a_picture_marks_no_retention_that_its_text_does_not_explain() {
+    let store = Scratch::unpack("report/kafka-short-retention");
+    let svg = picture(&store, "store --at 2027-01-04T22:00Z --disk-usage 10");
+    assert!(svg.contains("fails its CRC check") && !svg.contains("Retention"));
+    assert!(!svg.contains("class=\"expires\""));
+}
+
+#[test]
+fn a_redacted_picture_keeps_the_time_of_a_log_line() {
+    let store = Scratch::unpack("report/kafka-restarted");
+    let svg = picture(&store, "store/restarted --at 2026-12-29T01:00Z");
+    assert!(
+        svg.contains("00:49:31,465") && !svg.contains("orders"),
+        "{svg}"
+    );
+}
+
+#[test]
+fn a_missing_directory_has_one_alias_and_one_row_among_the_findings() {
+    let store = Scratch::unpack("report/rocketmq-log-path-mistyped");
+    let line = "storescope report store --at 2027-01-01T09:00Z -o report.html";
+    crate::support::steps::run_in_shell(line, store.folder.path());
+    let html = fs::read_to_string(store.folder.path().join("report.html")).unwrap();
+    let (_, rest) = html.split_once("storePathCommitLog lists <code>/").unwrap();
+    let (alias, _) = rest.split_once('<').unwrap();
+    assert!(html.contains(&format!(">{alias}</text>")), "{alias}");
+    assert_eq!(html.matches("Its files are treated as missing").count(), 1);
+}

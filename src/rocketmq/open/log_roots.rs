@@ -304,7 +304,7 @@ fn folders_named_by_setting<'f>(
         {
             matched.push(folder);
         } else {
-            let facts = facts! { path = Fact::text(path) };
+            let facts = facts! { path = Fact::path(path) };
             let finding = Finding::new(ids::LOG_ROOT_MISSING, Severity::Warning, None, facts)
                 .about(Scope::file(&StorePath::new(path)));
             findings.push(finding.limiting());
