@@ -30,7 +30,10 @@ pub fn checked_screen(name: &str, store: &Scratch, language: &str) -> String {
         text.lines().count() <= max_lines && text.lines().all(|line| display_width(line) <= 100);
     // `invariants` compares the commands of the other language with the English ones.
     let may_start = language != "en" || text.starts_with("Start the broker");
+    // No command can name the files that an incomplete input lacks.
+    let asks_for_files = text.starts_with("No advice") && text.contains("nalyse the ");
     let leads_on = text.contains("  storescope ") || text.contains(". Start the broker.");
+    let leads_on = leads_on || asks_for_files;
     assert!(fits && (may_start || leads_on), "{name}:\n{text}");
     assert!(
         !String::from_utf8_lossy(&output.stderr).contains("storescope:"),

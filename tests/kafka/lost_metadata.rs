@@ -164,7 +164,9 @@ fn the_steps_begin_with_the_mount_and_end_with_what_is_gone() {
         let host = Host::new(name, "");
         let answer = host.json("recover --replicas 1");
         let steps = answer["advice"]["steps"].as_array().unwrap();
-        let [first, last] = [&steps[0], steps.last().unwrap()].map(Value::to_string);
+        let [premise, first, last] =
+            [&steps[0], &steps[1], steps.last().unwrap()].map(Value::to_string);
+        assert!(premise.contains("no copy of the metadata"), "{premise}");
         assert!(first.contains("mounted"), "{first}");
         let advice = answer["advice"]["sentence"].to_string();
         assert_eq!(advice.contains("migration"), name == ZOOKEEPER_VOLUME);

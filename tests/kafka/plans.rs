@@ -174,7 +174,7 @@ fn emptied(store: &Store) -> Store {
 }
 
 /// Returns how many intact records a plain startup loses, and how many of them the best plan does
-/// not save.
+/// not save. Records that a destroyed commit marker hides stay in the log, and count as saved.
 fn unsaved(case: &Case) -> (usize, usize) {
     let store = case.store();
     let (best, plain) = best_and_plain(&store, &case.recovery_options());
@@ -186,7 +186,9 @@ fn unsaved(case: &Case) -> (usize, usize) {
         return (plainly.len(), plainly.len());
     }
     let still = intact_records_lost(case, &edit::apply(&store, &steps(&best)).unwrap());
-    (plainly.len(), plainly.intersection(&still).count())
+    let hidden = best.expect.effects.map_or(0, |it| it.committed_hidden);
+    let unsaved = plainly.intersection(&still).count();
+    (plainly.len(), unsaved.saturating_sub(hidden as usize))
 }
 
 /// A compacted log has offset gaps, so a batch's offset cannot be inferred from its neighbours.

@@ -62,7 +62,9 @@ fn defect(label: &str, store: &Store, asked: &RecoveryOptions) -> Option<String>
         // A node with replicas also gets the step that compares them, and a second cost.
         let comparisons = summary.steps.iter().filter(|step| step.compares_nodes());
         let for_replicas = 23 * comparisons.count() + 15 * cause.matches("no other node").count();
-        let max_words = 90 + 60 * summary.causes.len().max(1) + for_replicas;
+        // The step for absent partitions has a note for those who have no backup.
+        let for_backup = 24 * all.matches("you need no backup").count();
+        let max_words = 90 + 60 * summary.causes.len().max(1) + for_replicas + for_backup;
         let checks = [
             ("names no file", has_loss && !names_a_file(&cause, &outcome)),
             ("looks harmless", has_loss && summary.tone == Tone::Verified),
