@@ -217,7 +217,12 @@ impl StepWords<'_> {
                 .next()?;
             Some(step.sentence)
         });
-        plain(join_sentences(firsts).unwrap_or_default())
+        let step = plain(join_sentences(firsts).unwrap_or_default());
+        // No cause mentions what expires only in the repaired store.
+        match findings.iter().all(|finding| finding.is_after_repair()) {
+            true => step.with_reason(self.context.text(keys::FIX_EXPIRES_AFTER_REPAIR)),
+            false => step,
+        }
     }
 
     /// Returns the list for producers. It omits what a later step saves, which would arrive twice.
