@@ -67,7 +67,7 @@ fn the_five_items_of_a_healthy_store_get_the_advice_to_start_or_a_condition() {
 fn messages_that_the_absent_config_may_explain_have_one_cause() {
     let text = screen(&operation("rocketmq-five-items", ""));
     assert!(
-        text.contains("92 unreachable messages are no loss if"),
+        text.contains("That is no loss if those topics were deleted"),
         "{text}"
     );
     assert!(!text.contains("This loses"), "{text}");

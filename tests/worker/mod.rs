@@ -101,6 +101,20 @@ fn the_worker_gives_the_verdict_and_the_counts_of_the_command_line() {
         let step = storescope::language::Language::English.text("fix.check-space");
         let advice = &mut on_page["advice"]["sentence"];
         *advice = json!(advice.as_str().unwrap().replace(&format!(" {step}"), ""));
+        // The page's JSON has no startup time, and so cannot rule out an early delivery.
+        if on_page["problems"]
+            .to_string()
+            .contains("hazard-delivery-time")
+        {
+            let no_fault = storescope::language::Language::English.text("summary.only-downtime");
+            let advice = &mut of_command["advice"]["sentence"];
+            *advice = json!(
+                advice
+                    .as_str()
+                    .unwrap()
+                    .replace(&format!(" {no_fault}"), "")
+            );
+        }
         let outcomes = [on_page, of_command];
         assert!(outcomes[0]["advice"].is_object(), "{name}");
         let members = [
