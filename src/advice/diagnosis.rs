@@ -131,6 +131,11 @@ impl Diagnosis {
         self.status_of_plans
     }
 
+    /// Returns true if the advice answers more than the time since the shutdown.
+    pub(crate) fn has_fault(&self) -> bool {
+        (self.problems.iter()).any(|problem| problem.is_cause() && !problem.is_downtime())
+    }
+
     pub(crate) fn headline(&self) -> &Headline {
         &self.headline
     }

@@ -523,10 +523,12 @@ fn around_startup(
 ) -> Vec<AdvisedStep> {
     let sets_offsets = |step: &&AdvisedStep| step.is_for(FindingRole::SetsOffsets);
     if let Some(step) = later.iter().find(sets_offsets) {
-        let mut stop = follow_up(slice::from_ref(step), StepKind::StopConsumers);
-        let others = before.extract_if(.., |step| step.is_for(FindingRole::StopsConsumers));
-        stop.problems.extend(others.flat_map(|step| step.problems));
-        before.push(follow_up(&[stop], StepKind::StopConsumers));
+        let stops = before.extract_if(.., |step| step.is_for(FindingRole::StopsConsumers));
+        let stops: Vec<_> = stops.collect();
+        before.push(follow_up(
+            stops.iter().chain([step]),
+            StepKind::StopConsumers,
+        ));
     }
     before.push(follow_up(&[], StepKind::Start));
     let is_for_producers = |step: &AdvisedStep| {
@@ -575,8 +577,11 @@ fn is_alike(one: &Remedy, other: &Remedy) -> bool {
 }
 
 /// Returns a step for the same problems as the `earlier` ones.
-fn follow_up(earlier: &[AdvisedStep], kind: StepKind) -> AdvisedStep {
-    let mut problems = Vec::from_iter(earlier.iter().flat_map(|step| step.problems.clone()));
+fn follow_up<'s>(
+    earlier: impl IntoIterator<Item = &'s AdvisedStep>,
+    kind: StepKind,
+) -> AdvisedStep {
+    let mut problems = Vec::from_iter(earlier.into_iter().flat_map(|step| step.problems.clone()));
     problems.sort_unstable();
     problems.dedup();
     AdvisedStep { kind, problems }

@@ -130,7 +130,8 @@ impl Analysis {
         if !self.opened.has_all_bytes() || !self.options.has_no_store_edits() {
             return Ok(None);
         }
-        if !self.diagnosis(progress)?.advises_repair() {
+        let diagnosis = self.diagnosis(progress)?;
+        if diagnosis.steps().iter().all(|step| step.repair().is_none()) {
             return Ok(None);
         }
         let repaired = self.after_repair(progress)?;

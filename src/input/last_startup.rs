@@ -113,7 +113,7 @@ fn failure_finding(
 
 /// Returns true if the disk was full, and no later startup has completed.
 fn shows_full_disk(line: &ExplainedLine) -> bool {
-    let is_no_space = ids::role(&line.id) == Some(FindingRole::FullDisk);
+    let is_no_space = ids::with_role(FindingRole::FullDisk).any(|id| id == line.id);
     is_no_space && line.is_host_error && line.needs_attention()
 }
 

@@ -166,10 +166,8 @@ impl Finding {
     /// Returns true if the finding is about damage in a log, or damage would explain it.
     pub(crate) fn is_about_log_damage(&self) -> bool {
         use FindingRole::{FollowsLogDamage, LogDamage, MissingLogFile, SkipsLogDamage};
-        matches!(
-            ids::role(&self.id),
-            Some(LogDamage | MissingLogFile | FollowsLogDamage | SkipsLogDamage)
-        )
+        let roles = [LogDamage, MissingLogFile, FollowsLogDamage, SkipsLogDamage];
+        roles.into_iter().any(|role| self.is(role))
     }
 
     /// Marks a finding of a repair plan, for a list of findings about the unchanged store.

@@ -59,10 +59,7 @@ pub(super) fn result_diagram(report: &ReportContext<'_>) -> Diagram {
         let mut options = TrackOptions::compact(input, input.last, WIDTH);
         options.is_final = true;
         options.log = pins.log(input).unwrap_or(options.log);
-        let repaired = report
-            .repaired
-            .filter(|_| report.summary.has_repair_command());
-        draw_outcomes(tracks::draw_summary, input, &options, pins, repaired)
+        draw_outcomes(tracks::draw_summary, input, &options, pins, report.repaired)
     })
 }
 

@@ -156,12 +156,12 @@ fn contradictions(screen: &str) -> Vec<String> {
     });
     let (headline, rest) = (join(headline), join(rest));
     let starts = |step: &String| step.starts_with("Start the ");
-    let is_conditional = |step: &String| ["If ", "Unless "].iter().any(|it| step.starts_with(it));
+    let is_conditional = |step: &String| {
+        let order = step.split(". ").next().unwrap_or_default().to_lowercase();
+        order.starts_with("if ") || order.contains("unless ") || order.contains(", if ")
+    };
     let rules = [
-        (
-            "a step begins with a condition",
-            steps.iter().any(is_conditional),
-        ),
+        ("an order has a condition", steps.iter().any(is_conditional)),
         (
             "it may start, and yet must not",
             headline.starts_with("Start the")

@@ -31,7 +31,7 @@ pub fn checked_screen(name: &str, store: &Scratch, language: &str) -> String {
     // `invariants` compares the commands of the other language with the English ones.
     let may_start = language != "en" || text.starts_with("Start the broker");
     // No command can name the files that an incomplete input lacks.
-    let asks_for_files = text.starts_with("No advice") && text.to_lowercase().contains("analyse");
+    let asks_for_files = text.starts_with("No advice") && lacks_files(store);
     let leads_on = text.contains("  storescope ") || text.contains(". Start the broker.");
     let leads_on = leads_on || asks_for_files;
     assert!(fits && (may_start || leads_on), "{name}:\n{text}");
@@ -50,6 +50,12 @@ pub fn checked_screen(name: &str, store: &Scratch, language: &str) -> String {
         assert!(is_empty || names_a_file(cause, store), "{name}:\n{text}");
     }
     text.to_owned()
+}
+
+fn lacks_files(store: &Scratch) -> bool {
+    let answer = crate::support::incidents::json(store, "recover");
+    let subjects = answer["advice"]["dependsOn"].as_array().unwrap();
+    subjects.contains(&"files".into())
 }
 
 /// A store can be in any folder of its archive, so the end of a path is enough.

@@ -74,23 +74,20 @@ fn find_cause(
     let hides_partitions = |other: &Finding| {
         other.is(FindingRole::UnknownToMetadata) || leaves_messages_unserved(other)
     };
-    let by_role = match ids::role(&finding.id) {
-        Some(FindingRole::MissingLogFile) => {
-            let previous = finding
-                .place
-                .as_ref()
-                .and_then(|place| file_before(outcome, &place.file));
-            fault(&|it| {
-                it.cause.kind.lacks_data() && it.places.first().map(|it| &it.file) == previous
-            })
-        }
-        Some(FindingRole::LacksData) => {
-            fault(&|it| scopes.iter().any(|scope| scope.overlaps(&it.scope)))
-                .or_else(|| fault(&|it| it.cause.kind.lacks_data()))
-                .or_else(|| fault(&is_tail))
-        }
-        Some(FindingRole::TruncatedMetadata) => fault(&|it| it.cause.kind.truncates()),
-        Some(FindingRole::FollowsLoss) => fault(&|it| it.cause.kind.truncates())
+    let by_role = if finding.is(FindingRole::MissingLogFile) {
+        let previous = finding
+            .place
+            .as_ref()
+            .and_then(|place| file_before(outcome, &place.file));
+        fault(&|it| it.cause.kind.lacks_data() && it.places.first().map(|it| &it.file) == previous)
+    } else if finding.is(FindingRole::LacksData) {
+        fault(&|it| scopes.iter().any(|scope| scope.overlaps(&it.scope)))
+            .or_else(|| fault(&|it| it.cause.kind.lacks_data()))
+            .or_else(|| fault(&is_tail))
+    } else if finding.is(FindingRole::TruncatedMetadata) {
+        fault(&|it| it.cause.kind.truncates())
+    } else if finding.is(FindingRole::FollowsLoss) {
+        fault(&|it| it.cause.kind.truncates())
             .or_else(|| fault(&is_tail))
             .or_else(|| fault(&|it| it.cause.kind.lacks_data() || outcome.broker.has_partitions()))
             .or_else(|| {
@@ -104,16 +101,17 @@ fn find_cause(
                 find(&|it| it.findings.iter().any(is_about_absent_partitions))
                     .filter(|_| is_absent())
             })
-            .or_else(|| find(&|it| scopes.iter().any(|scope| hides_history_of(it, scope)))),
+            .or_else(|| find(&|it| scopes.iter().any(|scope| hides_history_of(it, scope))))
+    } else if finding.is(FindingRole::SkipsTimers) && ids::subject(&finding.id).is_none() {
         // The timer loses the messages that a truncation removes from the commit log.
-        Some(FindingRole::SkipsTimers) if ids::subject(&finding.id).is_none() => {
-            fault(&|it| it.cause.kind.truncates() && it.lost_as_it_is() > Some(0))
-        }
-        Some(FindingRole::MissesDeliveredCopy) => fault(&|it| {
+        fault(&|it| it.cause.kind.truncates() && it.lost_as_it_is() > Some(0))
+    } else if finding.is(FindingRole::MissesDeliveredCopy) {
+        fault(&|it| {
             let mut topics = it.as_it_is.iter().flat_map(|cost| cost.topics.keys());
             it.cause.kind.is_damage() && topics.any(|topic| scopes.contains(&Scope::topic(topic)))
-        }),
-        Some(FindingRole::UnknownToMetadata) => find(&|it| {
+        })
+    } else if finding.is(FindingRole::UnknownToMetadata) {
+        find(&|it| {
             let roles = [
                 FindingRole::TornSnapshot,
                 FindingRole::TruncatedMetadata,
@@ -122,15 +120,18 @@ fn find_cause(
             roles
                 .into_iter()
                 .any(|role| it.finding_with_role(role).is_some())
-        }),
-        _ if finding.is_about_log_damage() => DamagedBytes::of(outcome, problems).explain(finding),
+        })
+    } else if finding.is_about_log_damage() {
+        DamagedBytes::of(outcome, problems).explain(finding)
+    } else if own.origin == Origin::Crash {
         // Any crash has this cost, but a damaged file makes it larger.
-        _ if own.origin == Origin::Crash => find(&|it| {
+        find(&|it| {
             it.origin == Origin::Fault
                 && matches!(it.scope, Scope::File { .. })
                 && scopes.contains(&it.scope)
-        }),
-        _ => None,
+        })
+    } else {
+        None
     };
     let is_about_same_file = matches!(own.scope, Scope::File { .. }) && own.origin != Origin::Input;
     by_role

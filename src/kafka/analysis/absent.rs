@@ -98,18 +98,12 @@ impl AbsenceCheck<'_> {
                 absent.remove(&StorePath::new(&name.topic_partition()));
             }
         }
-        let is_follower =
-            |dir: &StorePath| self.replicas.partition_replication(dir) == ReplicationRole::Follower;
-        let refetched = absent.iter().filter(|dir| is_follower(dir)).count();
-        let roles = absent
-            .iter()
-            .map(|dir| self.replicas.partition_replication(dir));
-        let unsure = roles
-            .filter(|role| *role == ReplicationRole::Unknown)
-            .count();
+        let role = |dir: &StorePath| self.replicas.partition_replication(dir);
+        let count = |wanted| absent.iter().filter(|dir| role(dir) == wanted).count();
+        let [refetched, unsure] = [ReplicationRole::Follower, ReplicationRole::Unknown].map(count);
         // The first partition is named in the headline, so it should be one that needs a backup.
         let mut dirs = Vec::from_iter(&absent);
-        dirs.order_by_key(|dir| is_follower(dir));
+        dirs.order_by_key(|dir| role(dir) == ReplicationRole::Follower);
         let listed = users_first(dirs, |dir| dir).map(|dir| {
             let mut facts = facts! { path = dir, partitions = absent.len() };
             match absent.len().saturating_sub(refetched) {

@@ -15,7 +15,7 @@ use crate::kafka::format::batch::MARKER_BYTES;
 use crate::kafka::format::{legacy, record};
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, max_records_in};
-use crate::kafka::startup::parallel_crc::{BatchScanner, VerifiedBatches};
+use crate::kafka::startup::parallel_crc::BatchScanner;
 use crate::kafka::startup::{BrokerException, none_if_thrown};
 use crate::model::Location;
 use crate::store::find::end_of_data;
@@ -303,11 +303,9 @@ impl<'s> SegmentReaders<'s> {
     fn new(segment: &'s InputSegment, read_mode: SegmentReadMode, scanner: BatchScanner) -> Self {
         let InputSegment { path, file, .. } = segment;
         let open = || BatchReader::new(&**file, path, 0, file.size()).with_read_mode(read_mode);
-        let mut batches = open();
-        batches.verified = VerifiedBatches::for_range(&**file, 0..file.size(), scanner);
         Self {
             segment,
-            batches,
+            batches: open().with_parallel_scan(&**file, 0..file.size(), scanner),
             lookahead: open(),
             finder: IntactBatchFinder::new(&**file, path),
         }

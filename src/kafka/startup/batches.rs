@@ -67,8 +67,18 @@ impl<'f> BatchReader<'f> {
 
     /// Starts worker threads that verify the checksums in `part` of the file, for callers that
     /// validate every batch in order.
-    pub fn with_parallel_crc_verification(mut self, file: &dyn ReadAt, part: Range<u64>) -> Self {
-        self.verified = VerifiedBatches::for_range(file, part, BatchScanner::default());
+    pub fn with_parallel_crc_verification(self, file: &dyn ReadAt, part: Range<u64>) -> Self {
+        self.with_parallel_scan(file, part, BatchScanner::default())
+    }
+
+    /// Like [`Self::with_parallel_crc_verification`], with the checks of `scanner`.
+    pub(crate) fn with_parallel_scan(
+        mut self,
+        file: &dyn ReadAt,
+        part: Range<u64>,
+        scanner: BatchScanner,
+    ) -> Self {
+        self.verified = VerifiedBatches::for_range(file, part, scanner);
         self
     }
 

@@ -36,12 +36,6 @@ pub(crate) fn find(id: &str) -> Option<(usize, Effect)> {
     Some((position, effect))
 }
 
-/// Returns the first of the meanings that a finding has for code that does not know the broker.
-pub(crate) fn role(id: &str) -> Option<FindingRole> {
-    let row = ROLES.iter().find(|(known, _)| *known == id);
-    row.map(|(_, role)| *role)
-}
-
 /// Yields the ids of the findings that have `role`.
 pub(crate) fn with_role(role: FindingRole) -> impl Iterator<Item = &'static str> {
     ROLES

@@ -56,9 +56,13 @@ impl ClusterWords<'_> {
                     ..own(key)
                 });
             }
-            None => orders.extend(
-                logs.filter_map(|log| self.step_past_refusal(log, self.lacks_older_files(log))),
-            ),
+            None => {
+                for log in logs {
+                    let is_left_out = self.lacks_older_files(log);
+                    orders.extend(self.backup_step(log).filter(|_| !is_left_out));
+                    orders.extend(self.step_past_refusal(log, is_left_out));
+                }
+            }
         }
         steps.extend(orders.into_iter().map(|order| DescribedStep {
             problems: vec![index],
@@ -241,10 +245,14 @@ impl ClusterWords<'_> {
                 keys::CLUSTER_STEP_EPOCHS
             }
         };
-        let starts_broker = key == keys::CLUSTER_STEP_EPOCHS;
+        let starts_broker = matches!(refusal, Refusal::OtherEpochs { .. });
         let election = (starts_broker && self.has_controller())
             .then(|| self.sentence(keys::CLUSTER_OTHERWISE_UNCLEAN_MASTER, facts! {}));
-        let identity = (key == keys::CLUSTER_STEP_CHOOSE).then(|| self.keep_identity());
+        let replaces_store = matches!(
+            refusal,
+            Refusal::Unrelated { .. } | Refusal::NoWinner { .. }
+        );
+        let identity = replaces_store.then(|| self.keep_identity());
         let order = self.plain_step(key, facts);
         // Only RocketMQ's nodes have fixed roles or a controller that elects them.
         let own = Some(order.otherwise).filter(|_| !self.diagnosis.comparison.has_partitions);
@@ -256,6 +264,16 @@ impl ClusterWords<'_> {
         })
     }
 
+    /// Returns the step that saves a store which ends before another begins. A partition's folder
+    /// is only moved.
+    fn backup_step(&self, log: &ComparedLog) -> Option<DescribedStep> {
+        let refusal = log.repair.refusal?;
+        let is_detached = matches!(refusal, Refusal::Detached { .. });
+        let facts = facts! { node = Fact::path(self.name(refusal.node())) };
+        (is_detached && !self.diagnosis.comparison.has_partitions)
+            .then(|| self.plain_step(keys::CLUSTER_STEP_BACK_UP, facts))
+    }
+
     /// Returns the step for a copy that ends before the one on `other` begins.
     fn step_past_gap(
         &self,
@@ -264,25 +282,32 @@ impl ClusterWords<'_> {
         is_left_out: bool,
         mut facts: Facts,
     ) -> DescribedStep {
-        let (order, otherwise) = if self.is_emptied(log, other) {
+        let is_emptied = self.is_emptied(log, other);
+        if is_emptied {
             let copies = log.nodes.iter().enumerate();
             let filled = copies.filter(|(node, _)| has_entries(log, *node));
             let longest = filled.max_by_key(|(_, copy)| copy.end);
             let longest = longest.map_or(log.leader, |(node, _)| node);
             facts.extend(facts! { longest = Fact::path(self.name(longest)) });
-            (keys::CLUSTER_STEP_JOIN, keys::CLUSTER_STEP_EMPTY)
+        }
+        let text = |key| self.sentence(key, facts.clone());
+        let replacement = |key| text(key).then(self.keep_identity());
+        let (order, otherwise) = if is_emptied {
+            (
+                text(keys::CLUSTER_STEP_JOIN),
+                replacement(keys::CLUSTER_STEP_EMPTY),
+            )
         } else if is_left_out {
-            (keys::CLUSTER_STEP_JOIN, keys::CLUSTER_STEP_GIVE_UP)
+            (
+                text(keys::CLUSTER_STEP_JOIN),
+                replacement(keys::CLUSTER_STEP_GIVE_UP),
+            )
         } else {
-            (keys::CLUSTER_STEP_REPLACE, keys::CLUSTER_OTHERWISE_REPLACE)
+            (
+                replacement(keys::CLUSTER_STEP_REPLACE),
+                text(keys::CLUSTER_OTHERWISE_REPLACE),
+            )
         };
-        // The identity belongs to the text that replaces a store.
-        let [order, otherwise] = [order, otherwise].map(|key| match key {
-            keys::CLUSTER_STEP_JOIN | keys::CLUSTER_OTHERWISE_REPLACE => {
-                self.sentence(key, facts.clone())
-            }
-            _ => self.sentence(key, facts.clone()).then(self.keep_identity()),
-        });
         DescribedStep {
             otherwise,
             ..step(order, Vec::new(), [])

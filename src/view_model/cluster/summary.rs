@@ -10,7 +10,7 @@ use crate::language::{Language, Sentence, keys};
 use crate::model::result::advice::AdvisedAction;
 use crate::view_model::Tone;
 use crate::view_model::summary::{
-    Answer, CostLabels, DescribedStep, Invocation, ListedCause, Summary,
+    Answer, CostLabels, DescribedStep, Invocation, ListedCause, Summary, tone_among,
 };
 
 #[doc(hidden)]
@@ -116,10 +116,19 @@ fn cost_labels(words: &ClusterWords<'_>, problem: &ClusterProblem<'_>) -> CostLa
         } else {
             after_steps
         },
-        tone: if problem.is_serious() {
+        tone: problem_tone(words.diagnosis, problem),
+    }
+}
+
+/// Returns the colour of a problem in its row and in the picture.
+pub(crate) fn problem_tone(diagnosis: &ClusterDiagnosis<'_>, problem: &ClusterProblem<'_>) -> Tone {
+    let own = |problem: &ClusterProblem<'_>| {
+        let tone = if problem.is_serious() {
             Tone::Lost
         } else {
             Tone::Warn
-        },
-    }
+        };
+        (tone, problem.is_downtime())
+    };
+    tone_among(own(problem), diagnosis.problems.iter().map(own))
 }

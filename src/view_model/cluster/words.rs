@@ -13,7 +13,7 @@ use crate::language::{Language, Sentence, keys};
 use crate::model::result::advice::{AdvisedAction, StatedProblem};
 use crate::model::{Fact, Facts, Location};
 use crate::store::StorePath;
-use crate::view_model::summary::{Invocation, ShellCommand};
+use crate::view_model::summary::{Invocation, ShellCommand, first_names};
 
 /// Stands for a node in a command, where only a copy or a summary of that node was given.
 pub const NODE_PLACEHOLDER: &str = "HOST:PATH";
@@ -368,19 +368,8 @@ impl ClusterWords<'_> {
         )
     }
 
-    pub(super) fn list<'n>(&self, mut names: impl Iterator<Item = &'n str>) -> String {
-        let first = names
-            .by_ref()
-            .take(MAX_NAMES)
-            .collect::<Vec<_>>()
-            .join(", ");
-        match names.count() {
-            0 => first,
-            more => self.language.plain(
-                keys::REPLICAS_MORE_LOGS,
-                &facts! { names = first, n = more },
-            ),
-        }
+    pub(super) fn list<'n>(&self, names: impl Iterator<Item = &'n str>) -> String {
+        first_names(names, MAX_NAMES, self.language)
     }
 
     pub(super) fn messages(&self, count: u64) -> String {

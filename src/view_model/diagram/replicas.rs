@@ -17,9 +17,11 @@ use crate::facts;
 use crate::language::{Language, keys, numbers};
 use crate::model::result::advice::AdvisedAction;
 use crate::view_model::Tone;
+use crate::view_model::cluster::summary::problem_tone;
 use crate::view_model::common::scale::Scale;
 use crate::view_model::common::store_state::StoreState;
 use crate::view_model::compare::replicas::state_of_copy;
+use crate::view_model::summary::first_names;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
@@ -229,13 +231,7 @@ impl Picture<'_> {
             [] => nodes.map(|node| &*node.name).collect(),
             logs => logs.iter().map(|log| &*log.name).collect(),
         };
-        let place = match names.split_at_checked(MAX_NAMES) {
-            Some((first, rest @ [_, ..])) => {
-                let facts = facts! { names = first.join(", "), n = rest.len() };
-                language.plain(keys::REPLICAS_MORE_LOGS, &facts)
-            }
-            _ => names.join(", "),
-        };
+        let place = first_names(names.iter().copied(), MAX_NAMES, language);
         let own = |problem: &str| {
             let facts = facts! { nodes = place.clone(), problem = problem.to_owned() };
             language.plain(keys::CLUSTER_OWN, &facts)
@@ -257,12 +253,10 @@ impl Picture<'_> {
 
     fn tone_of(&self, problem: &ClusterProblem<'_>) -> Tone {
         let is_cured = self.state == StoreState::Repaired && problem.lost.advised <= Some(0);
-        let is_worst = |it: &ClusterProblem<'_>| it.is_serious() && !it.is_downtime();
-        let is_minor = problem.is_downtime() && self.diagnosis.problems.iter().any(is_worst);
-        match (is_cured, problem.is_serious() && !is_minor) {
-            (true, _) => Tone::Trusted,
-            (false, true) => Tone::Lost,
-            (false, false) => Tone::Warn,
+        if is_cured {
+            Tone::Trusted
+        } else {
+            problem_tone(self.diagnosis, problem)
         }
     }
 

@@ -74,13 +74,10 @@ impl Answer {
         let mut said = Said::default();
         said.only_new(self.headline.clone());
         self.causes.order_by_key(|cause| cause.is_downtime);
-        // What the crash loses must stand out from what the calendar does.
-        let loses = |cause: &ListedCause| !cause.is_downtime && cause.costs.tone == Tone::Lost;
-        let has_worse = self.causes.iter().any(loses);
+        let own = |cause: &ListedCause| (cause.costs.tone, cause.is_downtime);
+        let all: Vec<_> = self.causes.iter().map(own).collect();
         for cause in &mut self.causes {
-            if cause.is_downtime && has_worse {
-                cause.costs.tone = Tone::Warn;
-            }
+            cause.costs.tone = tone_among(own(cause), all.iter().copied());
             let (own, rest) = take(&mut cause.sentence).split_first_sentence();
             said.only_new(own.clone());
             cause.sentence = own.then(said.only_new(rest));
@@ -120,6 +117,19 @@ impl Answer {
             warnings: Vec::new(),
             basis: Sentence::default(),
         }
+    }
+}
+
+/// Returns the colour of a cause among `all`. Each has its own colour, and says whether it is only
+/// downtime. What the crash loses must stand out from what the calendar does.
+pub(crate) fn tone_among(
+    (tone, is_downtime): (Tone, bool),
+    mut all: impl Iterator<Item = (Tone, bool)>,
+) -> Tone {
+    if is_downtime && all.any(|other| other == (Tone::Lost, false)) {
+        Tone::Warn
+    } else {
+        tone
     }
 }
 

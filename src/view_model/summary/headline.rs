@@ -182,8 +182,7 @@ fn action_and_reason(context: &SummaryContext<'_>) -> (Tone, Sentence) {
 
 /// If only retention is a reason to wait, says so after another harm, or says that there is none.
 fn beside_downtime(context: &SummaryContext<'_>, reason: WaitReason) -> Sentence {
-    let mut problems = context.diagnosis.problems().iter();
-    let has_fault = problems.any(|problem| problem.is_cause() && !problem.is_downtime());
+    let has_fault = context.diagnosis.has_fault();
     match reason {
         _ if context.diagnosis.action() != AdvisedAction::Configure => Sentence::default(),
         _ if !waits_only_for_retention(context) => Sentence::default(),

@@ -227,7 +227,7 @@ fn remedy(context: &SummaryContext<'_>) -> Sentence {
     let diagnosis = context.diagnosis;
     let action = diagnosis.action();
     // The opening names the fault, so the step against expiry would read as its cure.
-    let has_fault = (diagnosis.problems().iter()).any(|it| it.is_cause() && !it.is_downtime());
+    let has_fault = diagnosis.has_fault();
     let is_minor = |step: &AdvisedStep| has_fault && matches!(step.kind, StepKind::KeepExpired(_));
     let with_step = |key, is_wanted: &dyn Fn(&AdvisedStep) -> bool| {
         let steps = (diagnosis.steps().iter()).filter(|step| is_wanted(step) && !is_minor(step));

@@ -19,6 +19,17 @@ pub(super) fn join_names(names: &[String], more: usize, language: Language) -> S
     }
 }
 
+/// Names the first `most` of `names`, and counts the others.
+pub(crate) fn first_names<'n>(
+    names: impl IntoIterator<Item = &'n str>,
+    most: usize,
+    language: Language,
+) -> String {
+    let mut names = names.into_iter();
+    let first: Vec<_> = names.by_ref().take(most).map(str::to_owned).collect();
+    join_names(&first, names.count(), language)
+}
+
 /// Lists the first few different `names`.
 pub(super) fn list_names<'n>(names: impl Iterator<Item = &'n str>, language: Language) -> String {
     let mut seen = SortedSet::new();
@@ -28,8 +39,7 @@ pub(super) fn list_names<'n>(names: impl Iterator<Item = &'n str>, language: Lan
     } else {
         MAX_NAMES
     };
-    let first = Vec::from_iter(names.iter().copied().take(shown).map(str::to_owned));
-    join_names(&first, names.len().saturating_sub(shown), language)
+    first_names(names, shown, language)
 }
 
 /// Says that `sentence` also holds for those of `names` that it does not mention.

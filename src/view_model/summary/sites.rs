@@ -103,8 +103,8 @@ fn kind_beside_commit_log(
     place: Option<&Location>,
 ) -> SiteKind {
     let topic_of = |queue: &str| queue.rsplit_once('/').map_or(queue, |it| it.0).to_owned();
-    let expiring = (outcome.files.iter()).find(|it| it.goes.is_some() && it.is_log_file());
-    let expiring = expiring.filter(|_| is_retention(problem));
+    let first_expiring = || (outcome.files.iter()).find(|it| it.goes.is_some() && it.is_log_file());
+    let expiring = is_retention(problem).then(first_expiring).flatten();
     let (path, offset) = match (expiring, &problem.scope, place) {
         (Some(file), ..) => (&file.path, 0),
         (_, Scope::Topic { name }, _) => return SiteKind::Row(name.clone()),
