@@ -5,6 +5,7 @@ use super::findings::{identity, partition_of, problem_of, stated_scopes};
 use crate::model::effect::When;
 use crate::model::finding::FindingRole;
 use crate::model::harm::Harm;
+use crate::model::history::main_earlier_truncation_finding;
 use crate::model::result::claim::ClaimSubject;
 use crate::model::result::problem::{Cause, CauseKind, Origin, Problem};
 use crate::model::{Finding, Outcome, Scope, ids};
@@ -36,7 +37,17 @@ pub(super) fn attach(outcome: &Outcome, problems: &mut Vec<Problem>, finding: &F
         problem.cause = Cause::new(CauseKind::MissingFile, finding.facts.clone());
         problem.places.clone_from(&own.places);
     }
+    let opens_problem = finding.is(FindingRole::EarlierTruncation)
+        && problem.cause.kind == CauseKind::Finding
+        && main_earlier_truncation_finding(problem.findings.iter().chain([finding]))
+            == Some(finding);
+    if opens_problem {
+        (problem.scope, problem.places) = (own.scope.clone(), own.places.clone());
+    }
     problem.absorb(own);
+    if opens_problem {
+        problem.findings.rotate_right(1);
+    }
     index
 }
 
@@ -73,6 +84,20 @@ fn find_cause(
         outcome.broker.has_partitions() && finding.harm() == Some(Harm::LostInternal);
     let hides_partitions = |other: &Finding| {
         other.is(FindingRole::UnknownToMetadata) || leaves_messages_unserved(other)
+    };
+    // The evidence of a partition's earlier truncation, and the offsets that it has left too high.
+    let is_of_past = |it: &Finding| it.is(FindingRole::EarlierTruncation);
+    let is_trace = |it: &Finding| is_of_past(it) || it.is(FindingRole::FollowsLoss);
+    let shares_truncation = |it: &Problem| {
+        let first = it
+            .findings
+            .first()
+            .filter(|_| it.cause.kind == CauseKind::Finding);
+        first.is_some_and(|first| {
+            is_trace(first)
+                && (is_of_past(first) || is_of_past(finding) || first.id == finding.id)
+                && partition_of(outcome, first).as_ref() == Some(&log)
+        })
     };
     let by_role = if finding.is(FindingRole::MissingLogFile) {
         let previous = finding
@@ -135,6 +160,7 @@ fn find_cause(
     };
     let is_about_same_file = matches!(own.scope, Scope::File { .. }) && own.origin != Origin::Input;
     by_role
+        .or_else(|| is_trace(finding).then(|| find(&shares_truncation))?)
         .or_else(|| find(&|it| it.cause.kind == CauseKind::Failure && repeats_failure(it, finding)))
         .or_else(|| {
             find(&|it| {

@@ -30,6 +30,7 @@ use super::contents::walk::{SegmentFile, list_segment_files};
 use super::format::layout::{DirSuffix, GROUPS_TOPIC, parse_dir_name};
 use super::history::recently_deleted_partitions;
 use super::ids;
+use super::open::leader_epochs::LeaderEpochs;
 use super::release::GroupCoordinatorBehavior;
 use super::startup::StartupContext;
 use super::topics::SHARE_STATE_TOPIC;
@@ -43,7 +44,7 @@ use crate::model::finding_collector::FindingCollector;
 use crate::model::result::effects::ReplicationRole;
 use crate::model::result::partition::PartitionFate;
 use crate::model::retention::Downtime;
-use crate::store::{ReadError, Store};
+use crate::store::{ReadError, Store, StorePath};
 use coordinator::{CommitKey, CoordinatorState, OffsetCommit};
 use std::collections::BTreeSet;
 
@@ -176,7 +177,11 @@ pub(crate) fn committed_offset_ranges(
     {
         let state = load::replay_intact_batches(partition_segments.iter(), behavior)?;
         for (key, commit) in state.commits().iter().filter(|(_, it)| it.has_offset()) {
-            add(&key.topic, key.partition, commit.offset);
+            add(
+                &key.topic,
+                key.partition,
+                offset_in_present_log(original, key, commit)?,
+            );
         }
     }
     for (name, offset) in share_groups::local_start_offsets(original)? {
@@ -187,6 +192,24 @@ pub(crate) fn committed_offset_ranges(
         ranges.remove(dir.as_str());
     }
     Ok(ranges)
+}
+
+/// Returns how far a group has read the log as it is now. A commit past the end of its leader epoch
+/// refers to records that an earlier startup truncated, and proves nothing about their successors.
+fn offset_in_present_log(
+    store: &Store,
+    key: &CommitKey,
+    commit: &OffsetCommit,
+) -> Result<i64, ReadError> {
+    let Some(epoch) = commit.leader_epoch else {
+        return Ok(commit.offset);
+    };
+    let dir = StorePath::new(&format!("{}-{}", key.topic, key.partition));
+    let epochs = LeaderEpochs::read(store, &dir)?;
+    let end = epochs
+        .epoch_end_offset(epoch.into())
+        .filter(|_| epochs.has_several());
+    Ok(end.map_or(commit.offset, |end| end.min(commit.offset)))
 }
 
 /// Returns the timestamp of the batch that holds the offset before `end_offset`, or `None` if that

@@ -32,7 +32,7 @@ use crate::kafka::ids;
 use crate::model::history::MAX_LISTED;
 use crate::model::result::damage::RecordInspection;
 use crate::model::result::plan::Plan;
-use crate::model::{Facts, Finding, Progress, Severity};
+use crate::model::{Facts, Finding, Progress, Scope, Severity};
 use crate::server_log;
 use crate::server_log::explain::ExplainedLine;
 use crate::store::spliced::SplicedFile;
@@ -98,13 +98,9 @@ impl Salvager for KafkaSalvager {
         let finding = |line: Facts| {
             let [partition, offset, time] =
                 ["partition", "offset", "time"].map(|name| line.get(name).cloned());
+            let scope = Scope::partition(&StorePath::new(partition.as_ref()?.as_text()?));
             let facts = facts! { partition = partition?, offset = offset?, time = time? };
-            Some(Finding::new(
-                ids::K_TRUNCATED_IN_LOG,
-                Severity::Warning,
-                None,
-                facts,
-            ))
+            Some(Finding::new(ids::K_TRUNCATED_IN_LOG, Severity::Warning, None, facts).about(scope))
         };
         let lines =
             server_log::values_from_matching_lines(server_log, "Corruption found", &wordings);

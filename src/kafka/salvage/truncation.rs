@@ -23,7 +23,7 @@ use crate::kafka::format::layout::{self, GROUPS_TOPIC};
 use crate::kafka::format::record::Record;
 use crate::kafka::format::schema;
 use crate::kafka::ids;
-use crate::kafka::open::leader_epochs::read_leader_epochs;
+use crate::kafka::open::leader_epochs::LeaderEpochs;
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::batches::BatchReader;
 use crate::model::history::MAX_LISTED;
@@ -38,28 +38,6 @@ const CLOCK_SKEW_MS: i64 = 5000;
 /// The number of newest leader epochs whose start time is looked up. It is limited because each
 /// lookup reads the log.
 const MAX_DATED_EPOCHS: usize = 4;
-
-/// The leader epochs of a partition with their start offsets, oldest first.
-struct LeaderEpochs(Vec<(i32, i64)>);
-
-impl LeaderEpochs {
-    /// A missing or corrupt file shows no epochs. Recovery and `check` report the corruption.
-    fn read(store: &Store, dir: &StorePath) -> Result<Self, ReadError> {
-        read_leader_epochs(store, dir).map(Self)
-    }
-
-    /// Returns the offset at which an epoch ended, or `None` if it is the current one.
-    fn epoch_end_offset(&self, epoch: i64) -> Option<i64> {
-        self.0
-            .iter()
-            .find(|(later, _)| epoch >= 0 && i64::from(*later) > epoch)
-            .map(|(_, start)| *start)
-    }
-
-    fn has_several(&self) -> bool {
-        self.0.len() > 1
-    }
-}
 
 /// Maps a truncation offset and a group to that group's highest commit past the truncation.
 type CommitsPastTruncation = SortedMap<(i64, String), CommittedOffset>;
@@ -266,6 +244,7 @@ fn truncation_finding(partition: &str, commits: CommitsPastTruncation) -> Option
             Some(location),
             facts,
         )
+        .about(Scope::partition(&dir))
         .about(Scope::group(group)),
     )
 }
