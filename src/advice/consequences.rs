@@ -98,12 +98,7 @@ impl Diagnosis {
         let is_final = |harm: &Harm| Harm::OF_LOSSES.contains(harm) || *harm == Harm::Redelivery;
         let mut harms_after = counted(after.as_ref());
         harms_after.retain(|harm, _| is_final(harm) || !by_hand.contains(harm));
-        let is_repaired = remedies().any(|remedy| {
-            matches!(
-                remedy,
-                Remedy::Repair { .. } | Remedy::Offer { .. } | Remedy::Settings { .. }
-            )
-        });
+        let is_repaired = remedies().any(Remedy::applies_plan);
         let analyses_again = self.steps().iter().any(AdvisedStep::analyses_again);
         let is_side_effect = !is_harmless && remedies().next().is_none();
         let after_steps = match &after {

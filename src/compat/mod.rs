@@ -28,6 +28,7 @@ pub(crate) mod report;
 pub(crate) mod rocketmq;
 pub(crate) mod rocketmq_losses;
 pub(crate) mod rocksdb;
+pub(crate) mod saved_picture;
 pub(crate) mod store;
 pub(crate) mod view_model;
 pub(crate) mod worker;

@@ -19,7 +19,7 @@ pub(crate) mod loss_export {
 }
 
 pub(crate) mod root {
-    pub use super::saved_picture::timeline_svg;
+    pub use crate::compat::saved_picture::{PictureOptions, saved_picture, timeline_svg};
     pub use crate::evidence::inputs;
     use crate::report::Format;
     pub use crate::report::{
@@ -36,23 +36,4 @@ pub(crate) mod root {
 
 pub(crate) mod script {
     pub use crate::report::script::write_script_zip as zip;
-}
-
-mod saved_picture {
-    use crate::report::{PictureOptions, saved_picture};
-    use crate::view_model::diagram::DiagramInput;
-    use crate::view_model::diagram::tracks::TrackOptions;
-
-    /// Like [`saved_picture`], without a verdict.
-    pub fn timeline_svg(
-        input: &DiagramInput<'_>,
-        options: &TrackOptions<'_>,
-        with_names: bool,
-    ) -> String {
-        let picture = PictureOptions {
-            with_names,
-            ..PictureOptions::default()
-        };
-        saved_picture(input, options, &picture)
-    }
 }

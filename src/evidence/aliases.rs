@@ -9,13 +9,15 @@
 
 use super::redact::Redact;
 use crate::decode::hex;
-use crate::model::Outcome;
 use crate::model::edit::HexBytes;
 use crate::model::replay::fact::{Fact, Facts, UserDataKind};
 use crate::model::replay::lane::internal_prefix;
 use crate::model::replay::map::{Lane, LaneKind};
 use crate::model::replay::reserved_names::{self, NameOrigin};
 use crate::model::replay::trace::{LogLine, Mark, RedactableName};
+use crate::model::result::claim::ClaimSubject;
+use crate::model::result::plan::Plan;
+use crate::model::{Outcome, ids};
 use crate::store::{ReadError, StorePath};
 use std::collections::{BTreeMap, HashMap};
 
@@ -89,9 +91,23 @@ impl Aliases {
         outcome.apply(self);
     }
 
+    /// Names each partition after its topic, also one that has no folder and only a finding.
+    pub(super) fn assign_partition_aliases(&mut self, outcome: &Outcome, plans: &[Plan]) {
+        let problems = plans.iter().flat_map(|plan| plan.problems.iter().flatten());
+        let findings = problems
+            .flat_map(|it| &it.findings)
+            .chain(&outcome.findings);
+        let absent = findings.filter(|it| ids::subject(&it.id) == Some(ClaimSubject::Partitions));
+        let absent = absent.filter_map(|it| Some(it.place.as_ref()?.file.as_str()));
+        let present = outcome.partitions.iter().map(|it| it.name.as_str());
+        for name in present.chain(absent) {
+            self.assign_partition_folder_alias(name);
+        }
+    }
+
     /// The page's copy of an outcome does not say which numbers are user data. A picture draws only
     /// offsets, counts and times, so all numbers stay.
-    pub(super) fn for_picture() -> Self {
+    pub(crate) fn for_picture() -> Self {
         Self {
             keeps_numbers: true,
             ..Self::default()

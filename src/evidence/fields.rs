@@ -64,6 +64,7 @@ impl Evidence {
             checked,
             positions,
         } = self;
+        aliases.assign_partition_aliases(outcome, plans.as_deref().unwrap_or_default());
         aliases.replace_in_outcome(outcome);
         findings.apply(aliases);
         first_hour.apply(aliases);
@@ -73,45 +74,6 @@ impl Evidence {
         plans.apply(aliases);
         checked.apply(aliases);
         positions.apply(aliases);
-    }
-}
-
-/// What a picture of the Timeline is drawn from, other than the state at a step.
-pub(crate) struct PictureEvidence {
-    pub outcome: Outcome,
-    pub losses: LossMap,
-    /// The folder of the shown partition, or the empty string for a commit log.
-    pub log: String,
-    pub records: Option<LogWindow>,
-    pub chosen: Option<Location>,
-    pub groups: Option<ConsumerOffsets>,
-    pub plans: Option<Vec<Plan>>,
-    pub repaired: Option<RepairedStartup>,
-}
-
-impl PictureEvidence {
-    /// Replaces all names with placeholders.
-    pub fn redacted(mut self) -> Self {
-        let aliases = &mut Aliases::for_picture();
-        let Self {
-            outcome,
-            losses,
-            log,
-            records,
-            chosen,
-            groups,
-            plans,
-            repaired,
-        } = &mut self;
-        aliases.replace_in_outcome(outcome);
-        losses.apply(aliases);
-        by::topic(log, aliases);
-        records.apply(aliases);
-        chosen.apply(aliases);
-        groups.apply(aliases);
-        plans.apply(aliases);
-        repaired.apply(aliases);
-        self
     }
 }
 

@@ -15,8 +15,6 @@ mod fields;
 pub mod inputs;
 pub(crate) mod redact;
 
-pub(crate) use fields::PictureEvidence;
-
 use crate::broker::RecoveryOptions;
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::contents::loss_map::DamagedRange;

@@ -2,10 +2,11 @@
 
 use super::document::{Block, Column, Document, MAX_ROWS, monospace};
 use super::first_page::{
-    names_label, redaction_notice, write_author_notes, write_problems, write_recommendation,
+    names_label, redaction_notice, write_assumptions, write_author_notes, write_problems,
+    write_recommendation,
 };
 use super::picture::{WIDTH, svg_file};
-use super::saved_picture::key_lines;
+use super::saved_picture::caption;
 use super::{Format, ReportOptions, html, markdown};
 use crate::collections::{Order, SortedSet};
 use crate::contents::node_report::{NodeStep, Translations};
@@ -109,18 +110,9 @@ fn saved_picture(words: &ClusterWords<'_>, options: &ReportOptions) -> String {
     let (comparison, language) = (words.diagnosis.comparison, words.language);
     let summary = words.summary();
     let incident = ClusterIncident::new(words);
-    let about = metadata(comparison, &incident, options).into_iter();
-    let about: Vec<_> = about.map(|(name, it)| format!("{name}: {it}")).collect();
-    let mut heading = vec![
-        ("title", incident.title),
-        ("name", summary.headline.to_string()),
-        ("count", about.join(" · ")),
-    ];
-    heading.extend(key_lines(&summary, summary.causes.len(), language));
-    svg_file(
-        &diagram::replicas::draw(comparison, language, WIDTH),
-        &heading,
-    )
+    let metadata = metadata(comparison, &incident, options);
+    let diagram = diagram::replicas::draw(comparison, language, WIDTH);
+    svg_file(&caption(incident.title, metadata, &summary, options).around(diagram, language))
 }
 
 fn blocks(words: &ClusterWords<'_>, options: &ReportOptions) -> Vec<Block> {
@@ -136,9 +128,9 @@ fn blocks(words: &ClusterWords<'_>, options: &ReportOptions) -> Vec<Block> {
         comparison, language, WIDTH,
     )));
     write_problems(&summary, &mut document);
-    // The appendix has the commands.
-    write_recommendation(&summary, |step| step.sentence.clone(), &mut document);
+    write_recommendation(&summary, &mut document);
     write_author_notes(options, &mut document);
+    write_assumptions(&summary, &mut document);
     document.push(Block::SmallPrint(
         language
             .sentence(keys::REPORT_METHOD, &facts! {})

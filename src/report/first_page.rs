@@ -7,16 +7,16 @@ use crate::collections::Order;
 use crate::contents::loss_table::LostTopic;
 use crate::facts;
 use crate::language::{Sentence, keys, numbers};
-use crate::model::Fact;
 use crate::model::finding::FindingRole;
 use crate::model::replay::lane::is_internal_topic;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::basis::Basis;
 use crate::model::result::outcome::EndKind;
 use crate::model::versions::release::VersionSource;
+use crate::model::{Fact, Finding};
 use crate::view_model::Tone;
 use crate::view_model::results::{losses, reconcile, startup_time};
-use crate::view_model::summary::{CostLabels, DescribedStep, Summary, edited_notice};
+use crate::view_model::summary::{CostLabels, Summary, amount, edited_notice};
 
 /// The first page shows at most this many warnings and topics. The appendix has the rest.
 const MAX_WARNINGS: usize = 6;
@@ -34,27 +34,27 @@ pub(super) fn write_first_page(
         Some(_) => keys::REPORT_METHOD_EDITED,
         None => keys::REPORT_METHOD,
     };
-    document.push(Block::Title(title(report, summary)));
+    document.push(Block::Title(title(report)));
     document.blocks.extend(notice.map(Block::Notice));
     document.push(Block::Metadata(metadata_lines(report)));
     let incident = &report.incident;
     let opening = [
         &incident.cause,
+        &what_was_checked(report),
         &incident.harm,
         &incident.remedy,
         &incident.assumptions,
     ];
     document.paragraph(opening.map(Sentence::clone));
-    if outcome.end.kind != EndKind::Unreadable {
-        document.push(Block::Picture(result_diagram(report)));
-    }
+    document
+        .blocks
+        .extend(result_diagram(report, None).map(Block::Picture));
     write_problems(summary, document);
     if let Some(impact) = impact(report, summary) {
         document.heading(keys::REPORT_IMPACT);
         document.paragraph([impact]);
     }
-    // The appendix has the commands.
-    write_recommendation(summary, |step| step.in_prose.clone(), document);
+    write_recommendation(summary, document);
     write_author_notes(report.options, document);
     for (figure, records) in report.figures {
         document.push(Block::Figure(
@@ -67,6 +67,7 @@ pub(super) fn write_first_page(
     if outcome.end.kind != EndKind::Unreadable {
         write_warnings(report, summary, document);
     }
+    write_assumptions(summary, document);
     let notes = [method]
         .into_iter()
         .chain(outcome.shows_crash().then_some(keys::REPORT_COPIED));
@@ -99,12 +100,29 @@ pub(super) fn write_problems(summary: &Summary, document: &mut Document) {
     document.table(columns, rows.chain(others), usize::MAX);
 }
 
+/// Says on what a report without problems rests, if the broker trusts a part of the log.
+pub(super) fn what_was_checked(report: &ReportContext<'_>) -> Sentence {
+    let check = report.evidence.checked.as_ref();
+    let is_intact = check.is_some_and(|it| {
+        it.unread.is_none() && !it.findings.iter().any(Finding::is_about_log_damage)
+    });
+    let skips = report.outcome.ledger.unread.bytes > 0;
+    match is_intact && skips && report.summary.causes.is_empty() {
+        true => report.sentence(keys::REPORT_CHECKED, &facts! {}),
+        false => Sentence::default(),
+    }
+}
+
 /// Returns the time of the newest message, if it is known.
 fn last_write(report: &ReportContext<'_>) -> Option<i64> {
     let basis = Basis::of(report.outcome, report.evidence.plans.as_deref());
     // The scan takes no samples after the damage.
     let lost = storage_span(&report.lost_topics).map(|(_, last)| last);
-    startup_time::last_known_write(report.outcome, &basis).max(lost.filter(|time| *time > 0))
+    // A startup that fails takes none at all.
+    let repaired = report.repaired.map(|repaired| &repaired.outcome);
+    let outcomes = [report.outcome].into_iter().chain(repaired);
+    let sampled = outcomes.filter_map(|outcome| startup_time::last_known_write(outcome, &basis));
+    sampled.max().max(lost.filter(|time| *time > 0))
 }
 
 /// Returns when the first and the last of the lost messages were stored.
@@ -114,27 +132,32 @@ fn storage_span(topics: &[LostTopic]) -> Option<(i64, i64)> {
 }
 
 /// Says how and when the broker stopped, and what the next startup costs.
-fn title(report: &ReportContext<'_>, summary: &Summary) -> String {
-    let outcome = report.outcome;
+pub(super) fn title(report: &ReportContext<'_>) -> String {
+    let (outcome, summary) = (report.outcome, &report.summary);
     let losses = outcome.losses.unwrap_or_default();
     let intact = losses.intact_lost_user_messages().min(summary.lost);
     let destroyed = summary.lost.saturating_sub(intact);
     let cost = match (outcome.end.kind, destroyed, intact) {
         (EndKind::Unreadable, ..) => keys::REPORT_COST_UNKNOWN,
         (EndKind::Refused | EndKind::Hangs, ..) => keys::REPORT_COST_DOWN,
+        _ if has_uncertain_losses(summary) => keys::REPORT_COST_UNKNOWN,
         (_, 1.., 1..) => keys::REPORT_COST_BOTH,
         (_, 1.., 0) => keys::REPORT_COST_DESTROYED,
         (_, 0, 1..) => keys::REPORT_COST_AT_RISK,
         _ if summary.is_fix_export => keys::REPORT_COST_TRUNCATED_EARLIER,
         _ if summary.action == AdvisedAction::Unknown => keys::REPORT_COST_UNKNOWN,
+        _ if report.incident.has_earlier_loss => keys::REPORT_COST_LOST_EARLIER,
+        _ if outcome.ledger.total.bytes == 0 && report.incident.worst_harm.is_none() => {
+            keys::REPORT_COST_EMPTY
+        }
         _ if summary.tone == Tone::Verified => keys::REPORT_COST_NONE,
+        _ if report.incident.loses_nothing => keys::REPORT_COST_NONE,
         _ => keys::REPORT_COST_ATTENTION,
     };
     let harm = report.incident.worst_harm.clone().unwrap_or_default();
-    let cost = report.sentence(
-        cost,
-        &facts! { destroyed = destroyed, intact = intact, harm = harm },
-    );
+    let mut facts = amount(destroyed, summary.is_lower_bound, report.language);
+    facts.extend(facts! { destroyed = destroyed, intact = intact, harm = harm });
+    let cost = report.sentence(cost, &facts);
     let day = last_write(report).map(|time| report.language.day(time, true));
     let key = match outcome.shows_crash() {
         true => keys::REPORT_TITLE_CRASH,
@@ -148,19 +171,33 @@ fn title(report: &ReportContext<'_>, summary: &Summary) -> String {
     report.language.plain(key, &facts)
 }
 
-/// Adds the advice, with each step as `word` gives it.
-pub(super) fn write_recommendation(
-    summary: &Summary,
-    word: impl Fn(&DescribedStep) -> Sentence,
-    document: &mut Document,
-) {
+/// Returns true if absent files may explain the messages that count as lost.
+fn has_uncertain_losses(summary: &Summary) -> bool {
+    (summary.causes.iter()).any(|cause| cause.costs.tone == Tone::Unread)
+}
+
+/// Adds the verdict and the steps. The appendix has their commands.
+pub(super) fn write_recommendation(summary: &Summary, document: &mut Document) {
     document.heading(keys::REPORT_RECOMMENDATION);
     document.push(Block::Headline(summary.tone, summary.headline.clone()));
-    document.paragraph(summary.branches.clone());
     if summary.fix.is_some() {
-        document.push(Block::Steps(summary.steps.iter().map(word).collect()));
+        let steps = summary
+            .steps
+            .iter()
+            .map(|step| step.split_off_placeholders().0);
+        document.push(Block::Steps(steps.collect()));
     }
-    document.paragraph(summary.conditions.clone());
+}
+
+/// Lists what the advice assumes, and what the files cannot show.
+pub(super) fn write_assumptions(summary: &Summary, document: &mut Document) {
+    let items: Vec<_> = (summary.branches.iter().chain(&summary.conditions))
+        .cloned()
+        .collect();
+    if !items.is_empty() {
+        document.heading(keys::REPORT_ASSUMPTIONS);
+        document.list(items);
+    }
 }
 
 /// Says whether the report contains the real names.
@@ -188,7 +225,7 @@ pub(super) fn names_label(options: &ReportOptions) -> &'static str {
     })
 }
 
-fn metadata_lines(report: &ReportContext<'_>) -> Vec<(&'static str, String)> {
+pub(super) fn metadata_lines(report: &ReportContext<'_>) -> Vec<(&'static str, String)> {
     let broker = &report.outcome.broker;
     let mut release = format!("{} {}", broker.family, broker.release);
     if broker.version_source() != VersionSource::Given {
@@ -234,17 +271,14 @@ fn impact(report: &ReportContext<'_>, summary: &Summary) -> Option<Sentence> {
     let losses = outcome
         .losses
         .filter(|_| reaches_losses && summary.lost > 0)?;
-    let is_uncertain = summary
-        .causes
-        .iter()
-        .any(|it| it.costs.tone == Tone::Unread);
     let key = match losses.intact_lost_user_messages() {
-        _ if is_uncertain => keys::REPORT_IMPACT_UNCERTAIN,
+        _ if has_uncertain_losses(summary) => keys::REPORT_IMPACT_UNCERTAIN,
         0 => keys::REPORT_IMPACT_MISSING,
         _ => keys::REPORT_IMPACT_LOSES,
     };
     let plans = report.evidence.plans.as_deref().unwrap_or_default();
-    let mut sentences = vec![report.sentence(key, &facts! { n = summary.lost })];
+    let facts = amount(summary.lost, summary.is_lower_bound, report.language);
+    let mut sentences = vec![report.sentence(key, &facts)];
     sentences.extend(reconcile::describe_unlisted_losses(plans, report.language));
     sentences.extend(describe_affected_topics(report, &report.lost_topics));
     Some(join_sentences(sentences))

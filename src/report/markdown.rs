@@ -69,7 +69,7 @@ fn render_block(options: &ReportOptions, block: &Block) -> Option<String> {
         }
         Block::Figure(diagram, caption) => {
             let caption = render_sentence(&Sentence::plain(&caption.replace('\n', " ")));
-            let svg = picture::svg_file(diagram, &[]);
+            let svg = picture::svg_file(diagram);
             let (name, data) = (
                 options.language.text(keys::REPORT_PICTURE),
                 BASE64_STANDARD.encode(svg),

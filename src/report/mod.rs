@@ -10,7 +10,7 @@
 //! | `html`, `markdown` | lay out the blocks |
 //! | `picture` | the diagrams as SVG |
 //! | `outcomes` | the picture of the repaired startup below the other |
-//! | `saved_picture` | the tracks as a file of their own |
+//! | `saved_picture` | the picture as a file of its own |
 //! | `markup` | the style sheet and the escaping for HTML and SVG |
 //! | [`loss_export`] | the lost messages as CSV or JSON lines |
 //! | [`script`] | a plan as a shell script |
@@ -38,7 +38,8 @@ pub mod script;
 
 pub use cluster::cluster_report;
 pub use picture::Figure;
-pub use saved_picture::{PictureOptions, saved_outcomes, saved_picture};
+pub(crate) use picture::svg_file;
+pub(crate) use saved_picture::advice as advice_caption;
 
 use crate::advice::Diagnosis;
 use crate::collections::SortedSet;
@@ -107,7 +108,8 @@ pub fn report(evidence: Evidence, options: &ReportOptions) -> String {
     report_with_figures(evidence, options, &[])
 }
 
-/// Like [`report`]. HTML and Markdown show the `figures` after the author's notes.
+/// Like [`report`]. HTML and Markdown show the `figures` after the author's notes, and SVG shows
+/// the first in place of the whole log.
 pub fn report_with_figures(
     evidence: Evidence,
     options: &ReportOptions,
@@ -156,7 +158,7 @@ fn render(
     match options.format {
         Format::Html => html::render(&context().build_document_blocks(), options),
         Format::Markdown => markdown::render(&context().build_document_blocks(), options),
-        Format::Svg => picture::standalone_svg(&context()),
+        Format::Svg => saved_picture::render(&context()),
         Format::Json => render_json(outcomes.0, options),
     }
 }

@@ -14,7 +14,14 @@ pub(super) fn write_advice(report: &ReportContext<'_>, summary: &Summary, docume
     let language = report.language;
     document.heading(keys::REPORT_ACTION);
     document.paragraph(what_happened(report.outcome, language));
-    document.list(summary.broker_commands().map(|command| monospace(&command)));
+    let commands = summary.steps.iter().flat_map(|step| &step.commands);
+    document.list(commands.map(|command| monospace(&command.to_string())));
+    document.paragraph(
+        summary
+            .steps
+            .iter()
+            .map(|step| step.split_off_placeholders().1),
+    );
     let best = report
         .evidence
         .plans

@@ -37,7 +37,6 @@ pub(super) fn draw_outcomes(
     let options = TrackOptions {
         log: options.log,
         window: Some((unrepaired.scale.from, unrepaired.scale.to)),
-        filter: options.filter,
         is_final: true,
         ..TrackOptions::compact(&input, &last, options.width)
     };

@@ -450,9 +450,8 @@ impl StoreSession {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<String, WorkerError> {
         self.analysis.set_scope(AssessmentScope::default());
-        let evidence = self
-            .analysis
-            .evidence_for_output(options.with_names, progress)?;
+        let shows_checksums = options.with_names && options.format != report::Format::Svg;
+        let evidence = (self.analysis).evidence_for_output(shows_checksums, progress)?;
         if !self.analysis.opened().has_all_bytes() {
             return Ok(report::report_with_figures(evidence, options, figures));
         }

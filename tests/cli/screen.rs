@@ -90,7 +90,10 @@ fn a_report_has_a_summary_the_times_of_all_losses_the_source_and_the_errors_of_c
         .lines()
         .filter_map(|line| line.strip_prefix("## "))
         .collect();
-    assert_eq!(headings, ["Impact", "Recommendation"]);
+    assert_eq!(
+        headings,
+        ["Impact", "Recommendation", "Assumptions and limits"]
+    );
     let words = summary.split_whitespace();
     let words = words
         .filter(|it| it.contains(char::is_alphanumeric))

@@ -25,7 +25,7 @@ fn a_report_of_other_hosts_opens_with_the_cause_the_harm_and_the_remedy() {
         "{text}"
     );
     assert!(
-        opening.contains("on nodes n1, n2, n3.") && text.contains("producers send again"),
+        opening.contains("on 3 nodes (n1, n2, n3).") && text.contains("producers send again"),
         "{text}"
     );
     let picture = fs::read_to_string(cluster.path("report.md.svg")).unwrap();

@@ -30,7 +30,7 @@ fn each_problem_has_an_outcome_in_both_columns() {
         ),
         (
             "rocketmq-delay-offsets-emptied",
-            "| 20 delivered again | Prevented |",
+            "| 20 duplicates | Prevented |",
         ),
         ("rocketmq-lost-queue", "| No loss | No loss |"),
     ] {

@@ -108,10 +108,11 @@ fn page_one_has_the_facts_and_the_steps_and_the_appendix_has_the_source() {
         "2026-03-02 14:02:11.902 UTC",
         "<svg viewBox=",
         "Do not start the broker yet: it would discard 4 messages.",
-        "storescope repair",
+        "Repair the store.",
     ] {
         assert!(front.contains(words), "page one lacks {words}");
     }
+    assert!(appendix.contains("storescope repair STORE"));
     let unstyled = front.replace("<b>", "").replace("</b>", "");
     assert!(shows_with(
         &unstyled,

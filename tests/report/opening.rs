@@ -34,6 +34,7 @@ fn stuck_consumers_are_named_although_no_message_is_lost() {
     assert_opening(
         &site("kafka-txn-page"),
         &[
+            "its log is damaged",
             "__transaction_state-1/00000000000000000178.log has 4 KiB of zeros",
             "consumers would get stuck",
             "repair the store before startup",
@@ -47,6 +48,7 @@ fn the_assumption_that_decides_the_remedy_is_named() {
         &Scratch::unpack("advice/all_clear/rocketmq-several-damages"),
         &[
             "its log is damaged",
+            "has 4 KiB of zeros",
             "369 messages would be lost",
             "saves 351 and leaves 18 messages lost",
             "this node has the only copy",
@@ -59,6 +61,7 @@ fn a_failed_startup_does_not_hide_the_losses() {
     assert_opening(
         &incident("kafka-powercut-jbod"),
         &[
+            "A Kafka broker crashed",
             "partition.metadata",
             "startup would fail, and at least 493 records would be lost",
             "saves 323 and leaves at least 170 records lost",
@@ -71,6 +74,7 @@ fn a_remedy_by_hand_is_spelled_out() {
     assert_opening(
         &site("kafka-kraft-meta-properties-removed"),
         &[
+            "A Kafka broker crashed",
             "meta.properties is missing",
             "startup would fail",
             "restore meta.properties from a backup",
@@ -83,6 +87,7 @@ fn a_harm_that_no_startup_counts_is_no_all_clear() {
     assert_opening(
         &site("kafka-follower-time-index"),
         &[
+            "A Kafka broker crashed",
             ".timeindex",
             "consumers could miss records",
             "repair the store",
@@ -103,6 +108,7 @@ fn the_loss_of_internal_records_is_told_by_its_effect() {
     assert_opening(
         &site("kafka-share-page"),
         &[
+            "its log is damaged",
             "__share_group_state-0",
             "173 records would be delivered again",
             "repair the store",
@@ -116,6 +122,7 @@ fn a_healthy_store_needs_nothing() {
         &incident("kafka-healthy"),
         &[
             "no problem was found",
+            "has checked the entire log",
             "would lose no record",
             "can be started without a repair",
         ],

@@ -11,6 +11,15 @@ fn picture(store: &Scratch, paths: &str) -> String {
     fs::read_to_string(file).unwrap_or_else(|error| panic!("{error}: {output:?}"))
 }
 
+/// Returns the texts of a picture as one line.
+pub fn words(svg: &str) -> String {
+    let texts = svg
+        .split("<text ")
+        .skip(1)
+        .filter_map(|it| it.split(['>', '<']).nth(1));
+    Vec::from_iter(texts.flat_map(str::split_whitespace)).join(" ")
+}
+
 fn outcomes(svg: &str) -> (&str, &str) {
     let (_, both) = svg.split_once(">If you start now<").unwrap();
     let (both, _) = both.split_once("class=\"legend\"").unwrap();
@@ -37,8 +46,12 @@ fn a_store_has_both_outcomes_under_the_same_placeholders() {
 #[test]
 fn records_that_a_repair_hides_count_in_the_picture_as_in_the_text() {
     let store = Scratch::unpack("advice/problems/kafka-power-cut");
-    let svg = picture(&store, "store --broker kafka-4.1.1").replace('\u{a0}', " ");
-    assert!(svg.contains("After the advised steps: 71 lost"));
+    let svg = picture(&store, "store --broker kafka-4.1.1");
+    assert!(
+        svg.replace('\u{a0}', " ").contains(">71 lost<"),
+        "{}",
+        words(&svg)
+    );
     assert!(outcomes(&svg).1.contains("data-lost=\"71\""));
 }
 
@@ -69,13 +82,13 @@ fn a_cluster_has_the_heading_and_the_outcomes_of_a_store() {
     assert!(now.contains(missing) && !now.contains(copied));
     assert!(repaired.contains(copied) && !repaired.contains(missing));
     for part in [
-        "class=\"title\">Crash of 3 Kafka nodes on 1",
+        "Crash of 3 Kafka nodes on 1",
         "160 records damaged or missing, 512 more at risk",
         ": Kafka ",
         "Last write: ",
         " UTC",
     ] {
-        assert!(svg.replace('\u{a0}', " ").contains(part), "{part}");
+        assert!(words(&svg).contains(part), "{part}");
     }
 }
 
@@ -143,7 +156,7 @@ fn a_picture_names_the_steps_and_calls_no_loss_what_is_fetched_or_deleted() {
         &incident("kafka-one-of-two-dirs"),
         "store --at 2026-12-26T13:45Z",
     );
-    assert!(svg.contains("Advised steps: ") && svg.contains("Start the"));
+    assert!(svg.contains("Next steps") && svg.contains("Start the"));
     assert!(svg.contains("Fetched again") && !svg.contains("not served"));
     assert!(!svg.contains("offsets damaged or missing"));
 }
@@ -162,18 +175,44 @@ fn what_expires_has_the_last_number_in_a_clusters_picture_as_in_its_text() {
 fn a_picture_marks_no_retention_that_its_text_does_not_explain() {
     let store = Scratch::unpack("report/kafka-short-retention");
     let svg = picture(&store, "store --at 2027-01-04T22:00Z --disk-usage 10");
-    assert!(svg.contains("fails its CRC check") && !svg.contains("Retention"));
+    assert!(words(&svg).contains("fails its CRC check") && !svg.contains("Retention"));
     assert!(!svg.contains("class=\"expires\""));
 }
 
 #[test]
-fn a_redacted_picture_keeps_the_time_of_a_log_line() {
+fn an_earlier_truncation_is_one_problem_with_one_count() {
     let store = Scratch::unpack("report/kafka-restarted");
-    let svg = picture(&store, "store/restarted --at 2026-12-29T01:00Z");
-    assert!(
-        svg.contains("00:49:31,465") && !svg.contains("orders"),
-        "{svg}"
-    );
+    let line = "storescope report store/restarted --at 2026-12-29T01:00Z -o report.md";
+    crate::support::steps::run_in_shell(line, store.folder.path());
+    let report = fs::read_to_string(store.folder.path().join("report.md")).unwrap();
+    let report = report.replace(['\u{a0}', '\u{202f}'], " ");
+    let (front, _) = report.split_once("# Appendix").unwrap();
+    let row = front
+        .lines()
+        .find(|line| line.starts_with("| 1 |"))
+        .unwrap();
+    for part in ["at least 2 150 records", "00:49:31,465", "offset 2425"] {
+        assert!(row.contains(part), "{row}");
+    }
+    assert!(!front.contains("| 2 |") && !report.contains("1 123") && !report.contains("orders"));
+}
+
+#[test]
+fn a_problem_that_the_repair_leaves_keeps_its_pin_and_its_name() {
+    let svg = picture(&incident("kafka-torn-tails"), "store");
+    let (now, repaired) = outcomes(&svg);
+    for part in [now, repaired] {
+        assert!(part.contains("data-problem=\"4\"") && words(part).contains("Elsewhere topic-2-1"));
+    }
+    assert!(now.contains("data-problem=\"3\"") && !repaired.contains("data-problem=\"3\""));
+}
+
+#[test]
+fn a_store_without_a_log_has_no_tracks() {
+    let store = Scratch::unpack("hosts/rocketmq-emptied-store");
+    let svg = picture(&store, "store --at 2027-01-01T08:45Z --disk-usage 10");
+    assert!(words(&svg).starts_with("RocketMQ store: its log is empty"));
+    assert!(!svg.contains("Commit log"));
 }
 
 #[test]

@@ -69,7 +69,10 @@ fn a_picture_has_a_key_and_folds_the_same_topics_with_aliases() {
     let store = Scratch::unpack("advice/all_clear/rocketmq-several-damages");
     let [aliased, named] = ["report", "report --no-redact"].map(|command| {
         let svg = written(&store, command, "picture.svg");
-        assert!(svg.contains(">Problem 1: commitlog/00000000000002097152 has 4 KiB of zeros"));
+        assert!(
+            super::outcomes::words(&svg)
+                .contains("commitlog/00000000000002097152 has 4 KiB of zeros")
+        );
         assert!(svg.contains("data-row=\"4 internal"), "{command}");
         let counts = svg.split("data-lost=\"").skip(1);
         counts

@@ -177,7 +177,7 @@ fn counts_name_their_plan_and_repeated_findings_share_a_row() {
     let english = Language::English;
     let report = markdown(&evidence, english);
     for count in [
-        "| 10 delivered again | 24 delivered again |",
+        "| 10 duplicates | 24 duplicates |",
         "| 360 lost, 3 transactions affected | 9 lost, 43 index entries lost |",
     ] {
         assert!(report.contains(count), "{report}");

@@ -126,9 +126,15 @@ fn check_redaction(page: &Page<'_>, shown: &Summary, plans: &[Plan]) -> Result<(
         saved_picture(&input, &options, &picture)
     });
     for number in 1..=shown.pins.len() {
-        let line = format!("class=\"key\">Problem {number}: ");
+        let pin = format!("data-problem=\"{number}\"");
+        let has_key = |svg: &str| {
+            svg.rsplit(">After the steps<")
+                .next()
+                .unwrap()
+                .contains(&pin)
+        };
         ensure!(
-            named.contains(&line) && aliased.contains(&line),
+            has_key(&named) && has_key(&aliased),
             "pin {number} has no key"
         );
     }

@@ -247,9 +247,11 @@ impl Combination<'_> {
             let was_hidden = !self.outcome.end.is_loaded()
                 || problem.is_log_fault()
                 || problem.cause.kind == CauseKind::Failure;
+            let is_price_of_hidden_crash = was_hidden && problem.origin == Origin::Crash;
             match self.find(&problem) {
                 Some(index) => self.add_outcome_of_repair(index, problem),
-                None if problem.lost_as_it_is().unwrap_or(0) == 0
+                None if !is_price_of_hidden_crash
+                    && problem.lost_as_it_is().unwrap_or(0) == 0
                     && problem.remedies.is_empty() =>
                 {
                     side_effects.push(Problem {

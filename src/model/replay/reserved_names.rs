@@ -5,7 +5,7 @@
 //! a recovery cannot be explained without it.
 
 /// The file and directory names that the brokers define.
-const NAMES: [&str; 45] = [
+const NAMES: [&str; 54] = [
     ".kafka_cleanshutdown",
     ".lock",
     "abort",
@@ -27,6 +27,8 @@ const NAMES: [&str; 45] = [
     "consumerFilter.json.bak",
     "consumerOffset.json",
     "consumerOffset.json.bak",
+    "consumerOrderInfo.json",
+    "consumerOrderInfo.json.bak",
     "delayOffset.json",
     "delayOffset.json.bak",
     "controller.properties",
@@ -36,6 +38,8 @@ const NAMES: [&str; 45] = [
     "leader-epoch-checkpoint",
     "lock",
     "log-start-offset-checkpoint",
+    "messageRequestMode.json",
+    "messageRequestMode.json.bak",
     "meta.properties",
     "partition.metadata",
     "quorum-state",
@@ -48,9 +52,14 @@ const NAMES: [&str; 45] = [
     "timercheck",
     "timerlog",
     "timermetrics",
+    "timermetrics.bak",
     "timerwheel",
+    "topicQueueMapping.json",
+    "topicQueueMapping.json.bak",
     "topics.json",
     "topics.json.bak",
+    "transactionMetrics",
+    "transactionMetrics.bak",
 ];
 
 /// The name prefixes of the groups that every RocketMQ broker has built in.

@@ -510,6 +510,14 @@ impl Remedy {
         }
     }
 
+    /// Returns true if the step applies a plan that needs no other files.
+    pub fn applies_plan(&self) -> bool {
+        matches!(
+            self,
+            Self::Repair { .. } | Self::Offer { .. } | Self::Settings { .. }
+        )
+    }
+
     /// Returns true if the step only keeps data that retention would delete.
     pub fn keeps_expired_data(&self) -> bool {
         self.finding().and_then(Finding::harm) == Some(Harm::Retention)

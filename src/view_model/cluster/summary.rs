@@ -9,8 +9,9 @@ use crate::facts;
 use crate::language::{Language, Sentence, keys};
 use crate::model::result::advice::AdvisedAction;
 use crate::view_model::Tone;
+use crate::view_model::diagram::replicas::problem_tone;
 use crate::view_model::summary::{
-    Answer, CostLabels, DescribedStep, Invocation, ListedCause, Summary, tone_among,
+    Answer, CostLabels, DescribedStep, Invocation, ListedCause, Summary,
 };
 
 #[doc(hidden)]
@@ -118,17 +119,4 @@ fn cost_labels(words: &ClusterWords<'_>, problem: &ClusterProblem<'_>) -> CostLa
         },
         tone: problem_tone(words.diagnosis, problem),
     }
-}
-
-/// Returns the colour of a problem in its row and in the picture.
-pub(crate) fn problem_tone(diagnosis: &ClusterDiagnosis<'_>, problem: &ClusterProblem<'_>) -> Tone {
-    let own = |problem: &ClusterProblem<'_>| {
-        let tone = if problem.is_serious() {
-            Tone::Lost
-        } else {
-            Tone::Warn
-        };
-        (tone, problem.is_downtime())
-    };
-    tone_among(own(problem), diagnosis.problems.iter().map(own))
 }

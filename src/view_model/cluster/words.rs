@@ -13,7 +13,8 @@ use crate::language::{Language, Sentence, keys};
 use crate::model::result::advice::{AdvisedAction, StatedProblem};
 use crate::model::{Fact, Facts, Location};
 use crate::store::StorePath;
-use crate::view_model::summary::{Invocation, ShellCommand, first_names};
+use crate::view_model::common::name_list::first_names;
+use crate::view_model::summary::{Invocation, ShellCommand};
 
 /// Stands for a node in a command, where only a copy or a summary of that node was given.
 pub const NODE_PLACEHOLDER: &str = "HOST:PATH";

@@ -7,6 +7,7 @@
 //! |---|---|
 //! | [`broker_terms`] | Chooses a text where the brokers use different terms. |
 //! | [`glossary`] | Finds technical terms in sentences. |
+//! | `name_list` | Shortens a list of names. |
 //! | [`scale`] | Converts between log offsets and pixels. |
 //! | [`scroll`] | Virtual scrolling of long tables. |
 //! | [`steps`] | The text, colour and grouping of recovery steps. |
@@ -14,6 +15,7 @@
 
 pub mod broker_terms;
 pub mod glossary;
+pub(crate) mod name_list;
 pub mod scale;
 pub mod scroll;
 pub mod steps;

@@ -12,10 +12,12 @@
 //! | `chips` | the problems that have no place in a picture |
 //! | [`tracks`] | a log and what depends on it, at any step and zoom |
 //! | [`replicas`] | the logs of several nodes on a shared axis |
+//! | `caption` | the words around a picture that is a file of its own |
 //! | [`paint`] | colours and patterns |
 //! | [`svg`] | the element tree |
 
 mod axis;
+pub(crate) mod caption;
 mod chips;
 pub(super) mod damage;
 pub mod data;
@@ -88,7 +90,18 @@ impl Diagram {
 
     /// Draws the legend below the diagram, for a picture that leaves the page.
     pub(crate) fn with_legend(self, language: Language) -> Self {
-        self.with_legend_of(language, |paint| language.text(paint.legend_text_key()))
+        self.with_legend_of(language, |paint| {
+            // Its reader has not seen the startup, so the legend says who does what.
+            language.text(match paint {
+                Paint::Verified => keys::PICTURE_LEGEND_VERIFIED,
+                Paint::Skipped => keys::PICTURE_LEGEND_SKIPPED,
+                Paint::NotReached => keys::PICTURE_LEGEND_NOT_REACHED,
+                Paint::Entries => keys::PICTURE_LEGEND_ENTRIES,
+                Paint::Rebuilt => keys::PICTURE_LEGEND_REBUILT,
+                Paint::Filler => keys::PICTURE_LEGEND_FILLER,
+                other => other.legend_text_key(),
+            })
+        })
     }
 
     fn with_legend_of(

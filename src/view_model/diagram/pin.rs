@@ -19,6 +19,8 @@ pub struct Pin {
     pub sites: Vec<Site>,
     /// True if retention deletes files, which the picture then marks.
     pub(crate) expires: bool,
+    /// True if the advised repair deals with it.
+    pub(crate) is_repaired: bool,
 }
 
 /// One place of a problem.
@@ -55,17 +57,22 @@ impl Site {
 }
 
 impl Pin {
-    /// Returns the pins for a picture of the repaired store. They show where the problems were.
+    /// Returns the pins for a picture of the repaired store. They show where in the logs the
+    /// repaired problems were, and the others as they are.
     pub fn after_repair(pins: &[Self]) -> Vec<Self> {
-        let in_logs = pins.iter().filter(|pin| {
-            let mut sites = pin.sites.iter();
-            sites.any(|site| matches!(site.kind, SiteKind::Offset(_)))
-        });
-        let former = |pin: &Self| Self {
-            tone: Tone::Trusted,
+        let is_in_log = |site: &Site| matches!(site.kind, SiteKind::Offset(_));
+        let shown = pins
+            .iter()
+            .filter(|pin| !pin.is_repaired || pin.sites.iter().any(is_in_log));
+        let repaired = |pin: &Self| Self {
+            tone: if pin.is_repaired {
+                Tone::Trusted
+            } else {
+                pin.tone
+            },
             ..pin.clone()
         };
-        in_logs.map(former).collect()
+        shown.map(repaired).collect()
     }
 
     /// Returns the first log that the problem is in, if the tracks can show it.
@@ -121,6 +128,19 @@ impl<'p> Pins<'p> {
             .with_attribute("aria-label", name)
             .with_attribute("aria-pressed", self.selected == Some(pin.number))
             .on_activate(DiagramClickAction::open_problem(pin.number))
+    }
+}
+
+/// Returns the colour of a cause among `all`. Each has its own colour, and says whether it is only
+/// downtime. What the crash loses must stand out from what the calendar does.
+pub(crate) fn tone_among(
+    (tone, is_downtime): (Tone, bool),
+    mut all: impl Iterator<Item = (Tone, bool)>,
+) -> Tone {
+    if is_downtime && all.any(|other| other == (Tone::Lost, false)) {
+        Tone::Warn
+    } else {
+        tone
     }
 }
 

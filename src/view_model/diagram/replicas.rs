@@ -4,7 +4,7 @@ use super::Diagram;
 use super::chips::Chips;
 use super::log_row::{PaintedRange, RowGeometry, paint_over, row_name};
 use super::paint::Paint;
-use super::pin::{RADIUS, numbered_disc};
+use super::pin::{RADIUS, numbered_disc, tone_among};
 use super::rows::{centre_line, label_text};
 use super::svg::{Element, VerticalExtent, group, text, text_ending_at, text_width};
 use crate::advice::ClusterDiagnosis;
@@ -17,11 +17,10 @@ use crate::facts;
 use crate::language::{Language, keys, numbers};
 use crate::model::result::advice::AdvisedAction;
 use crate::view_model::Tone;
-use crate::view_model::cluster::summary::problem_tone;
+use crate::view_model::common::name_list::first_names;
 use crate::view_model::common::scale::Scale;
 use crate::view_model::common::store_state::StoreState;
 use crate::view_model::compare::replicas::state_of_copy;
-use crate::view_model::summary::first_names;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
@@ -139,6 +138,19 @@ fn with_legend(diagram: Diagram, diagnosis: &ClusterDiagnosis<'_>, language: Lan
             _ => keys::CLUSTER_LEGEND_PRESENT,
         })
     })
+}
+
+/// Returns the colour of a problem in its row and in the picture.
+pub(crate) fn problem_tone(diagnosis: &ClusterDiagnosis<'_>, problem: &ClusterProblem<'_>) -> Tone {
+    let own = |problem: &ClusterProblem<'_>| {
+        let tone = if problem.is_serious() {
+            Tone::Lost
+        } else {
+            Tone::Warn
+        };
+        (tone, problem.is_downtime())
+    };
+    tone_among(own(problem), diagnosis.problems.iter().map(own))
 }
 
 /// The metadata log is among the drawn logs only if it is at risk.

@@ -6,6 +6,7 @@ use crate::facts;
 use crate::language::{Language, Sentence, keys};
 use crate::model::result::advice::AdvisedAction;
 use crate::view_model::Tone;
+use crate::view_model::diagram::pin::tone_among;
 use std::collections::BTreeSet;
 use std::mem::take;
 
@@ -117,19 +118,6 @@ impl Answer {
             warnings: Vec::new(),
             basis: Sentence::default(),
         }
-    }
-}
-
-/// Returns the colour of a cause among `all`. Each has its own colour, and says whether it is only
-/// downtime. What the crash loses must stand out from what the calendar does.
-pub(crate) fn tone_among(
-    (tone, is_downtime): (Tone, bool),
-    mut all: impl Iterator<Item = (Tone, bool)>,
-) -> Tone {
-    if is_downtime && all.any(|other| other == (Tone::Lost, false)) {
-        Tone::Warn
-    } else {
-        tone
     }
 }
 

@@ -27,7 +27,14 @@ impl CostLabels {
     #[doc(hidden)]
     pub fn joined(&self, language: Language) -> [String; 2] {
         let comma = language.text(keys::HAPPENED_COMMA);
-        [&self.as_it_is, &self.after_steps].map(|harms| harms.join(comma))
+        let continue_with = |line: String, harm: &String| {
+            let (first, rest) = harm.split_at_checked(1).unwrap_or(("", harm));
+            [&line, comma, &first.to_ascii_lowercase(), rest].concat()
+        };
+        [&self.as_it_is, &self.after_steps].map(|harms| {
+            let first = harms.first().cloned().unwrap_or_default();
+            harms.iter().skip(1).fold(first, continue_with)
+        })
     }
 
     /// Returns true if nothing of the cost is left after the repair. A node's summary file stores

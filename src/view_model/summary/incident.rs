@@ -22,8 +22,12 @@ pub(crate) struct Incident {
     pub remedy: Sentence,
     /// The unsettled premises on which the remedy rests. It may be empty.
     pub assumptions: Sentence,
-    /// The worst harm as a clause, for a title.
+    /// The worst harms as a clause, for a title.
     pub worst_harm: Option<String>,
+    /// True if the main problem is what an earlier startup has lost.
+    pub has_earlier_loss: bool,
+    /// True if the broker may start, has no problem and does no harm.
+    pub loses_nothing: bool,
 }
 
 impl Diagnosed<'_> {
@@ -36,7 +40,14 @@ impl Diagnosed<'_> {
             harm: harm(context, &harms).then(earlier_loss_beside_cause(context)),
             remedy: remedy(context),
             assumptions: basis::assumptions(context),
-            worst_harm: harms.into_iter().next().map(|(_, clause)| clause),
+            has_earlier_loss: opens_with_earlier_loss(context),
+            loses_nothing: harms.is_empty()
+                && self.diagnosis.action() == AdvisedAction::Start
+                && !self.diagnosis.problems().iter().any(Problem::is_cause),
+            worst_harm: Some(
+                context.join_clauses(harms.into_iter().map(|(_, clause)| clause).collect()),
+            )
+            .filter(|clause| !clause.is_empty()),
         }
     }
 
@@ -113,11 +124,18 @@ fn cause(context: &SummaryContext<'_>) -> Sentence {
 
 /// Says what an earlier startup has lost, unless that is the cause with which the report opens.
 fn earlier_loss_beside_cause(context: &SummaryContext<'_>) -> Sentence {
-    let first = context.diagnosis.problems().first();
-    match first.and_then(|it| it.finding_with_role(FindingRole::EarlierTruncation)) {
-        Some(_) => Sentence::default(),
-        None => earlier_loss(context),
+    if opens_with_earlier_loss(context) {
+        return Sentence::default();
     }
+    earlier_loss(context)
+}
+
+fn opens_with_earlier_loss(context: &SummaryContext<'_>) -> bool {
+    let first = context.diagnosis.problems().first();
+    first.is_some_and(|it| {
+        it.finding_with_role(FindingRole::EarlierTruncation)
+            .is_some()
+    })
 }
 
 fn kind_of_cause(problem: &Problem) -> &'static str {
@@ -167,6 +185,10 @@ fn harm_clause(context: &SummaryContext<'_>, harm: Harm, amount: Option<u64>) ->
 
 fn harm_key(context: &SummaryContext<'_>, harm: Harm, is_counted: bool) -> Option<&'static str> {
     let end = &context.outcome.end;
+    let expires_unread = || {
+        let mut problems = context.diagnosis.problems().iter();
+        problems.any(|it| it.finding_with_role(FindingRole::UnreadExpires).is_some())
+    };
     Some(match harm {
         Harm::FailedStartup if end.facts.contains_key("offline") => keys::WOULD_GO_OFFLINE,
         Harm::FailedStartup if end.kind == EndKind::Refused => keys::WOULD_FAIL,
@@ -175,6 +197,7 @@ fn harm_key(context: &SummaryContext<'_>, harm: Harm, is_counted: bool) -> Optio
         Harm::Hang => keys::WOULD_STALL,
         Harm::Unserved => keys::WOULD_NOT_SERVE,
         Harm::LostMessages if is_counted => keys::WOULD_LOSE,
+        Harm::LostMessages if expires_unread() => keys::WOULD_EXPIRE_UNREAD,
         Harm::LostMessages | Harm::LostRecords => keys::WOULD_RISK_LOSS,
         Harm::Altered => keys::WOULD_ALTER,
         Harm::FailedWrites => keys::WOULD_REJECT_SENDS,

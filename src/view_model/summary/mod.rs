@@ -28,7 +28,7 @@ mod steps;
 mod warnings;
 
 pub use answer::Choice;
-pub(crate) use answer::{Answer, OpenQuestion, OtherAnswer, tone_among};
+pub(crate) use answer::{Answer, OpenQuestion, OtherAnswer};
 pub use basis::{role_label, stated_premises};
 pub use conditions::plan_conditions;
 pub use consequence::consequence;
@@ -36,7 +36,6 @@ pub(crate) use consequence::startup_result;
 pub use cost_labels::CostLabels;
 pub(crate) use incident::Incident;
 pub use invocation::{Invocation, ShellCommand};
-pub(crate) use names::first_names;
 pub use placeholders::{describe_placeholders, store_placeholders};
 pub use problems::ListedCause;
 pub(crate) use step::steps_for_findings;

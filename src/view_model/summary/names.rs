@@ -4,31 +4,12 @@ use crate::collections::SortedSet;
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
 use crate::model::{Fact, Finding};
+use crate::view_model::common::name_list::first_names;
 
 /// A list of up to this many names is complete.
 const MAX_NAMES: usize = 8;
 /// A longer one has this many examples, and counts the others.
 const EXAMPLES: usize = 3;
-
-/// Joins `names`, and says how many `more` there are.
-pub(super) fn join_names(names: &[String], more: usize, language: Language) -> String {
-    let names = names.join(language.text(keys::LOSSES_AND));
-    match more {
-        0 => names,
-        _ => language.plain(keys::CAUSE_MORE_NAMES, &facts! { names = names, n = more }),
-    }
-}
-
-/// Names the first `most` of `names`, and counts the others.
-pub(crate) fn first_names<'n>(
-    names: impl IntoIterator<Item = &'n str>,
-    most: usize,
-    language: Language,
-) -> String {
-    let mut names = names.into_iter();
-    let first: Vec<_> = names.by_ref().take(most).map(str::to_owned).collect();
-    join_names(&first, names.count(), language)
-}
 
 /// Lists the first few different `names`.
 pub(super) fn list_names<'n>(names: impl Iterator<Item = &'n str>, language: Language) -> String {

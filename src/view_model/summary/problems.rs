@@ -3,7 +3,7 @@
 
 use super::cause::{describe_cause, describe_consequences};
 use super::cost_labels::{CostLabels, cost_labels, uncertain_costs};
-use super::names::{join_names, list_names, mentions, same_applies_to, subject_of};
+use super::names::{list_names, mentions, same_applies_to, subject_of};
 use super::sites::{is_retention, site_of};
 use super::{SummaryContext, join_sentences};
 use crate::collections::{Order, SortedSet};
@@ -17,6 +17,7 @@ use crate::model::harm::Harm;
 use crate::model::replay::lane::is_internal_topic;
 use crate::model::result::problem::{CauseKind, Cost, Problem, Remedy, total_costs};
 use crate::store::StorePath;
+use crate::view_model::common::name_list::join_names;
 use crate::view_model::diagram::pin::Pin;
 use crate::view_model::results::losses::topic_label;
 use std::cmp::Reverse;
@@ -174,6 +175,7 @@ pub(super) fn pins(context: &SummaryContext<'_>, causes: &[ListedCause]) -> Vec<
             number,
             tone: cause.costs.tone,
             expires: problems.clone().any(is_retention),
+            is_repaired: (problems.clone().flat_map(|it| &it.remedies)).any(Remedy::applies_plan),
             sites: problems.map(|it| site_of(context, it)).collect(),
         }
     };

@@ -44,6 +44,17 @@ impl DescribedStep {
         })
     }
 
+    /// Returns the step for a text that has no commands, and what it says about their placeholders.
+    pub(crate) fn split_off_placeholders(&self) -> (Sentence, Sentence) {
+        let has_placeholder = self.commands.iter().any(ShellCommand::lacks_version);
+        let explains = |it: &Sentence| has_placeholder && it.to_string().contains("VERSION");
+        let (explanation, order): (Vec<_>, Vec<_>) =
+            self.sentence.clone().sentences().partition(explains);
+        let join =
+            |parts: Vec<Sentence>| parts.into_iter().fold(Sentence::default(), Sentence::then);
+        (join(order), join(explanation))
+    }
+
     pub(super) fn with_reason(self, reason: Sentence) -> Self {
         Self {
             sentence: self.sentence.then(reason.clone()),

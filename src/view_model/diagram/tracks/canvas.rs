@@ -426,6 +426,19 @@ impl<'c> Canvas<'c> {
             (range.to >= row.scale.from && range.from < row.scale.to)
                 || (shows_all && is_kept(range.paint))
         });
+        // The legend would name a colour that no pixel has.
+        let rebuilt = ranges
+            .iter()
+            .filter(|(range, _)| self.is_summary && range.paint == Paint::Rebuilt);
+        let rebuilt: Vec<_> = rebuilt
+            .map(|(range, _)| row.x(range.from) - 1.0..=row.x(range.to) + 1.0)
+            .collect();
+        let is_index = matches!(subject, Subject::KeyIndex);
+        ranges.retain(|(range, _)| {
+            let ends = [range.from, range.to].map(|offset| row.x(offset));
+            let is_covered = rebuilt.iter().any(|xs| ends.iter().all(|x| xs.contains(x)));
+            !(is_index && range.paint.is_loss() && is_covered)
+        });
         let track = Track {
             name,
             band: row.band,

@@ -147,7 +147,7 @@ fn draw_list_row(canvas: &mut Canvas<'_>, row: &DiagramRow<'_>) {
         );
     canvas.add([element]);
     problems::draw_on_members(canvas, row, &track);
-    if is_chosen && options.window.is_some() {
+    if is_chosen && options.window.is_some() && !canvas.is_summary {
         canvas.draw_window_frame(track);
     }
 }

@@ -49,8 +49,6 @@ pub struct ViewProps {
     /// The store after the advised repair, once it has been requested and simulated.
     #[prop_or_default]
     pub repaired: Option<RepairedStore>,
-    #[prop_or_default]
-    pub request_repaired: Callback<()>,
     /// The store without the repair, while `loaded` is the repaired one.
     #[prop_or_default]
     pub unrepaired: Option<PtrEqRc<LoadedStore>>,

@@ -353,7 +353,11 @@ impl Exporter {
                 on_report,
             );
         } else {
-            let figures = self.figures.clone();
+            // The author's figures belong to the document, and not to its picture.
+            let figures = match options.format {
+                Format::Svg => Vec::new(),
+                _ => self.figures.clone(),
+            };
             self.queries
                 .send(query::ExportReport { options, figures }, on_report);
         }

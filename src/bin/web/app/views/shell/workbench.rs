@@ -77,7 +77,6 @@ pub enum Msg {
     Background(BackgroundRunMsg),
     RequestOffsets,
     OffsetsLoaded(Result<PtrEqRc<ConsumerOffsets>, String>),
-    RequestRepaired,
     Repaired(RepairedStore),
 }
 
@@ -264,10 +263,6 @@ impl Component for OpenStoreScreen {
                 self.consumer_offsets = Some(offsets);
                 true
             }
-            Msg::RequestRepaired => {
-                self.request_repaired_once(ctx);
-                false
-            }
             Msg::Repaired(repaired) => {
                 self.repaired = Some(repaired);
                 true
@@ -424,7 +419,6 @@ impl OpenStoreScreen {
             consumer_offsets: self.consumer_offsets.clone(),
             open_dialog: ctx.props().set_dialog.reform(Some),
             repaired: self.repaired.clone(),
-            request_repaired: ctx.link().callback(|()| Msg::RequestRepaired),
             request_offsets: ctx.link().callback(|()| Msg::RequestOffsets),
             ..ctx.props().view.clone()
         }

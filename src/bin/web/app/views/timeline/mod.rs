@@ -21,7 +21,6 @@ use crate::app::query;
 use crate::app::state::PtrEqRc;
 use commands::Command;
 use gloo::events::EventListener;
-use picture_menu::{PictureChoice, PictureMenu};
 use playback::Playback;
 use side::Tab;
 use std::collections::BTreeSet;
@@ -89,7 +88,6 @@ pub struct TimelineView {
     shows_consumers: bool,
     /// The step to which the story was last scrolled.
     scrolled_to: Option<u32>,
-    picture: PictureMenu,
     _key_listener: Option<EventListener>,
 }
 
@@ -98,7 +96,6 @@ pub enum Msg {
     Run(Command),
     Key(KeyboardEvent),
     Track(TrackEvent),
-    Picture(PictureChoice),
     Tab(Tab),
     Tick,
     SubSteps(SubStepRange, Result<SubSteps, String>),
@@ -177,13 +174,6 @@ impl Component for TimelineView {
             Msg::Track(event) => {
                 self.on_track_event(&ctx.props().view, event);
                 false
-            }
-            Msg::Picture(choice) => {
-                if matches!(choice, PictureChoice::Save(_)) {
-                    ctx.props().store.request_repaired.emit(());
-                }
-                self.picture.choose(choice);
-                true
             }
             Msg::Tick => self.play_next_frame(ctx),
             Msg::SubSteps(range, reply) => {
@@ -298,22 +288,10 @@ impl TimelineView {
     }
 
     fn render_tracks(&self, ctx: &Context<Self>) -> Html {
-        let TimelineProps {
-            view,
-            store,
-            around,
-            ..
-        } = ctx.props();
-        let plans = store.background.plans.clone().and_then(Result::ok);
-        let repaired = store.repaired.clone().and_then(Result::ok);
+        let TimelineProps { view, around, .. } = ctx.props();
         let controls = Controls {
             range: self.viewport.range,
             filter: row_filter(view),
-            // A picture has both outcomes, so it waits for the second.
-            picture: (self.picture.request).filter(|_| !store.awaits_repair()),
-            plans: plans.filter(|_| store.has_own_steps()),
-            unrepaired: store.loaded.clone(),
-            repaired: repaired.filter(|_| store.has_repair()),
         };
         let offsets = view.consumer_offsets.clone().and_then(Result::ok);
         let state = (!self.is_final(view)).then(|| PtrEqRc::new(self.playback.now.clone()));

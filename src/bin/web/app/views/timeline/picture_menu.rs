@@ -1,59 +1,77 @@
-//! The menu that saves the tracks as a picture.
+//! The menu that saves the tracks as a picture. The worker draws it, because only it can redact the
+//! problems and the steps.
 
+use crate::app::query::ExportReport;
+use crate::app::query_sender::QuerySender;
 use crate::app::views::widgets::focus::{close_menu, close_menu_on_escape};
-use crate::app::views::widgets::tracks::{PictureFormat, PictureRequest};
+use crate::app::views::widgets::tracks::picture::{self, PictureFormat};
+use storescope::facts;
 use storescope::language::{Language, keys};
+use storescope::report::consequences::AuthorNotes;
+use storescope::report::{Figure, Format, ReportOptions};
 use yew::prelude::*;
 
-/// What the user does in the menu.
-pub enum PictureChoice {
-    ToggleNames,
-    Save(PictureFormat),
+#[derive(PartialEq, Properties)]
+pub struct PictureMenuProps {
+    /// What the tracks show.
+    pub figure: Figure,
+    pub queries: QuerySender,
+    pub language: Language,
 }
 
-/// The state of the menu.
-#[derive(Default)]
-pub struct PictureMenu {
-    with_names: bool,
-    /// The latest request, which the tracks carry out once.
-    pub request: Option<PictureRequest>,
-}
-
-impl PictureMenu {
-    pub fn choose(&mut self, choice: PictureChoice) {
-        match choice {
-            PictureChoice::ToggleNames => self.with_names = !self.with_names,
-            PictureChoice::Save(format) => {
-                self.request = Some(PictureRequest {
-                    number: self.request.map_or(0, |last| last.number + 1),
-                    format,
-                    with_names: self.with_names,
+#[component]
+pub fn PictureMenu(props: &PictureMenuProps) -> Html {
+    let language = props.language;
+    let (with_names, error) = (use_state(|| false), use_state(|| None));
+    let save = |id: &'static str, label: &'static str, format: PictureFormat| {
+        let (queries, figure) = (props.queries.clone(), props.figure.clone());
+        let (with_names, error) = (*with_names, error.setter());
+        let onclick = move |event: MouseEvent| {
+            close_menu(&event);
+            let options = ReportOptions {
+                format: Format::Svg,
+                language,
+                made_ms: Some(js_sys::Date::now() as i64),
+                with_names,
+                words: AuthorNotes::default(),
+                picture: None,
+            };
+            let (figures, error) = (vec![figure.clone()], error.clone());
+            queries.send(ExportReport { options, figures }, move |svg| {
+                let error = error.clone();
+                wasm_bindgen_futures::spawn_local(async move {
+                    error.set(
+                        picture::save(svg, format, "storescope-timeline")
+                            .await
+                            .err(),
+                    );
                 });
-            }
-        }
-    }
-
-    pub fn render(&self, language: Language, on_choice: &Callback<PictureChoice>) -> Html {
-        let save = |id: &'static str, label: &'static str, format| {
-            let onclick = on_choice.reform(move |event: MouseEvent| {
-                close_menu(&event);
-                PictureChoice::Save(format)
             });
-            html! { <button {id} {onclick}>{ label }</button> }
         };
-        html! {
+        html! { <button {id} {onclick}>{ label }</button> }
+    };
+    let toggle_names = {
+        let with_names = with_names.clone();
+        move |_| with_names.set(!*with_names)
+    };
+    html! {
+        <>
             <details class="menu" onkeydown={close_menu_on_escape}>
                 <summary id="picture-menu" class="button">{ language.text(keys::PICTURE_SAVE) }</summary>
                 <div class="card">
                     <label class="check">
-                        <input id="picture-names" type="checkbox" checked={self.with_names}
-                               onchange={on_choice.reform(|_| PictureChoice::ToggleNames)} />
+                        <input id="picture-names" type="checkbox" checked={*with_names} onchange={toggle_names} />
                         { language.text(keys::PICTURE_NAMES) }
                     </label>
                     { save("picture-png", "PNG", PictureFormat::Png) }
                     { save("picture-svg", "SVG", PictureFormat::Svg) }
                 </div>
             </details>
-        }
+            if let Some(why) = &*error {
+                <p class="problem-inline" role="alert">
+                    { language.plain(keys::PICTURE_FAILED, &facts! { why = why }) }
+                </p>
+            }
+        </>
     }
 }

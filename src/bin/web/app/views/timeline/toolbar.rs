@@ -1,6 +1,7 @@
 //! The bar above the tracks: the switch of states, the player, and the menu of options.
 
 use super::commands::{Command, on_click};
+use super::picture_menu::PictureMenu;
 use super::playback::SPEEDS;
 use super::{Msg, TimelineView, row_filter};
 use crate::app::views::widgets::focus::close_menu_on_escape;
@@ -68,7 +69,7 @@ impl TimelineView {
                     { language.text(target_key) }
                 </button>
                 if !self.shows_table {
-                    { self.picture.render(*language, &ctx.link().callback(Msg::Picture)) }
+                    <PictureMenu figure={self.viewport.figure(&ctx.props().view)} queries={store.queries.clone()} language={*language} />
                 }
                 { self.render_menu(ctx) }
             </div>

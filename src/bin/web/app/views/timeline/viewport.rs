@@ -172,13 +172,21 @@ impl Viewport {
 /// Returns what the tracks show for the current route, for a report.
 pub fn shown_figure(props: &ViewProps) -> Figure {
     let pins = summary_with_recommendation(props).map_or_else(Vec::new, |summary| summary.pins);
-    let Viewport { log, window, .. } = Viewport::of(props, &pins);
-    let partitions = &props.loaded.outcome.partitions;
-    Figure {
-        partition: partitions.iter().position(|fate| fate.name == log),
-        window,
-        step: (props.requested_step()).filter(|step| *step < props.loaded.step_count()),
-        caption: String::new(),
+    Viewport::of(props, &pins).figure(props)
+}
+
+impl Viewport {
+    /// Returns this view of the unrepaired store, which has no step of the repaired one.
+    pub fn figure(&self, props: &ViewProps) -> Figure {
+        let store = props.unrepaired.as_ref().unwrap_or(&props.loaded);
+        let mut partitions = store.outcome.partitions.iter();
+        let is_own = |step: &u32| props.unrepaired.is_none() && *step < store.step_count();
+        Figure {
+            partition: partitions.position(|fate| fate.name == self.log),
+            window: self.window,
+            step: props.requested_step().filter(is_own),
+            caption: String::new(),
+        }
     }
 }
 

@@ -4,8 +4,6 @@
 pub mod picture;
 mod pointer;
 
-pub use picture::{PictureFormat, PictureRequest};
-
 use super::legend::render_diagram_legend;
 use super::svg::{self, DiagramInteraction, pixels};
 use super::width_observer::WidthObserver;
@@ -18,13 +16,9 @@ use std::rc::Rc;
 use storescope::capsule::describe_read_error;
 use storescope::contents::consumer_offsets::ConsumerOffsets;
 use storescope::contents::log_records::{LogWindow, WindowRequest};
-use storescope::contents::repaired::RepairedStartup;
-use storescope::facts;
 use storescope::language::{Language, keys};
 use storescope::model::Location;
 use storescope::model::replay::map::StoreStateAtStep;
-use storescope::model::result::plan::Plan;
-use storescope::report::{PictureOptions, saved_outcomes};
 use storescope::store::ReadError;
 use storescope::view_model::diagram::pin::{Pin, Pins};
 use storescope::view_model::diagram::tracks::readout::Readout;
@@ -80,13 +74,6 @@ pub struct Controls {
     /// The first and the last selected offset.
     pub range: Option<(i64, i64)>,
     pub filter: QueueRowFilter,
-    /// The tracks are saved as a picture whenever this changes.
-    pub picture: Option<PictureRequest>,
-    /// The plans give a saved picture its verdict.
-    pub plans: Option<PtrEqRc<Vec<Plan>>>,
-    /// The two outcomes of a saved picture. The tracks show one of them.
-    pub unrepaired: PtrEqRc<LoadedStore>,
-    pub repaired: Option<PtrEqRc<LoadedStore>>,
 }
 
 /// What the user does on the tracks.
@@ -111,7 +98,6 @@ pub enum Msg {
     Blur,
     Read(Purpose, Result<Box<LogWindow>, ReadError>),
     Times(Result<Box<LogWindow>, ReadError>),
-    Saved(Result<(), String>),
 }
 
 /// What some records are read for.
@@ -136,9 +122,6 @@ pub struct TracksView {
     /// True while another worker reads the times of the axis.
     awaits_times: bool,
     error: Option<ReadError>,
-    /// The latest request for a picture that has been carried out.
-    saved: Option<PictureRequest>,
-    save_error: Option<String>,
     crosshair: Option<(f64, f64)>,
     drag: Option<Drag>,
     /// True after a click, until the message under the crosshair is known.
@@ -153,11 +136,8 @@ impl Component for TracksView {
     type Message = Msg;
     type Properties = TracksProps;
 
-    fn create(ctx: &Context<Self>) -> Self {
-        Self {
-            saved: (ctx.props().controls.as_ref()).and_then(|controls| controls.picture),
-            ..Self::default()
-        }
+    fn create(_: &Context<Self>) -> Self {
+        Self::default()
     }
 
     fn changed(&mut self, ctx: &Context<Self>, old: &TracksProps) -> bool {
@@ -169,15 +149,6 @@ impl Component for TracksView {
             (self.picture_records, self.crosshair_records) = (None, None);
         }
         self.draw(ctx.props());
-        if let Some(controls) = &ctx.props().controls
-            && let Some(request) = controls.picture
-            && self.saved.replace(request) != Some(request)
-        {
-            let svg = self.picture_of(ctx.props(), controls, request);
-            (ctx.link()).send_future(async move {
-                Msg::Saved(picture::save(svg, request.format, "storescope-timeline").await)
-            });
-        }
         true
     }
 
@@ -223,7 +194,6 @@ impl Component for TracksView {
             Msg::Wheel(event) => self.on_wheel(props, &event),
             Msg::Key(event) => self.on_key(props, &event),
             Msg::Blur => self.leave(props),
-            Msg::Saved(result) => self.save_error = result.err(),
             Msg::Times(reply) => {
                 self.awaits_times = false;
                 match reply {
@@ -272,11 +242,6 @@ impl Component for TracksView {
                     { self.tracks.as_ref().map(|tracks| self.render_tracks(ctx, tracks)) }
                 </div>
                 { render_diagram_legend(diagram, props.language) }
-                if let Some(why) = &self.save_error {
-                    <p class="problem-inline" role="alert">
-                        { props.language.plain(keys::PICTURE_FAILED, &facts! { why = why }) }
-                    </p>
-                }
                 if let Some(error) = &self.error {
                     <p class="problem-inline" role="status">
                         { describe_read_error(error, props.language) }
@@ -334,33 +299,6 @@ impl TracksView {
             width: width - MARGIN,
             height: props.fills_height.then_some(height),
         }
-    }
-
-    /// Draws the unrepaired startup as the tracks show it, and below it the repaired one.
-    fn picture_of(
-        &self,
-        props: &TracksProps,
-        controls: &Controls,
-        request: PictureRequest,
-    ) -> String {
-        let store = &controls.unrepaired;
-        let input = store.diagram_input(props.language);
-        let mut options = self.options(props, &input);
-        if *store != props.loaded {
-            (options.state, options.is_final) = (&store.replay.last, true);
-            options.records = None;
-        }
-        let repaired = controls.repaired.as_ref().map(|repaired| RepairedStartup {
-            outcome: repaired.outcome.clone(),
-            losses: repaired.diagram.losses().clone(),
-        });
-        let picture = PictureOptions {
-            with_names: request.with_names,
-            plans: controls.plans.as_deref().map(Vec::as_slice),
-            is_past: store.starts_in_the_past(),
-            made_ms: Some(js_sys::Date::now() as i64),
-        };
-        saved_outcomes(&input, repaired, &options, &picture)
     }
 
     /// Returns the records under the crosshair, if they have been read.

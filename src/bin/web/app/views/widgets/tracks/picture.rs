@@ -15,15 +15,6 @@ pub enum PictureFormat {
     Svg,
 }
 
-/// One request to save the picture.
-#[derive(Clone, Copy, PartialEq)]
-pub struct PictureRequest {
-    /// Distinguishes a request from the one before it.
-    pub number: u32,
-    pub format: PictureFormat,
-    pub with_names: bool,
-}
-
 #[wasm_bindgen]
 extern "C" {
     type Image;
