@@ -1,7 +1,7 @@
 //! A picture can be attached as it is: it has a heading, and the startup before and after a repair.
 
 use crate::support::incidents::incident;
-use crate::support::scratch::Scratch;
+use crate::support::scratch::{Scratch, cases};
 use std::fs;
 
 fn picture(store: &Scratch, paths: &str) -> String {
@@ -225,4 +225,18 @@ fn a_missing_directory_has_one_alias_and_one_row_among_the_findings() {
     let (alias, _) = rest.split_once('<').unwrap();
     assert!(html.contains(&format!(">{alias}</text>")), "{alias}");
     assert_eq!(html.matches("Its files are treated as missing").count(), 1);
+}
+
+#[test]
+fn the_oldest_capsules_have_one_problem_for_one_damage() {
+    for (name, lost) in [("kafka-crc", "48 lost"), ("rocketmq-crc", "20 lost")] {
+        let store = incident("kafka-healthy");
+        let capsule = cases().join(format!("released/7fba2fa/{name}.zip"));
+        let svg = picture(&store, &capsule.display().to_string());
+        assert!(
+            words(&svg).contains(lost) && !svg.contains("data-problem=\"2\""),
+            "{}",
+            words(&svg)
+        );
+    }
 }

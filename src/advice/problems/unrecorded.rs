@@ -74,12 +74,14 @@ fn of_plan(outcome: &Outcome, plan: &Plan) -> Vec<Problem> {
     }
     let total = total_losses(plan);
     let has_example = |it: &Problem| it.as_it_is.as_ref().is_some_and(|it| !it.harms.is_empty());
-    if !total.harms.is_empty() && !problems.iter().any(has_example) {
+    // The oldest plans have no example, and a truncation is what loses messages then.
+    let truncation = || problems.iter().position(|it| it.cause.kind.truncates());
+    let index = problems.iter().position(has_example).or_else(truncation);
+    let index = index.unwrap_or(problems.len());
+    if !total.harms.is_empty() && index == problems.len() {
         let cause = Cause::new(CauseKind::SideEffect, Facts::new());
         problems.push(Problem::new(cause, Scope::Store, None));
     }
-    let index = problems.iter().position(has_example);
-    let index = index.unwrap_or(problems.len().saturating_sub(1));
     if let Some(problem) = problems.get_mut(index).filter(|_| !total.harms.is_empty()) {
         let torn_bytes = problem.as_it_is.as_ref().map_or(0, |it| it.torn_bytes);
         problem.as_it_is = Some(Cost {
