@@ -5,7 +5,7 @@
 //! a recovery cannot be explained without it.
 
 /// The file and directory names that the brokers define.
-const NAMES: [&str; 54] = [
+const NAMES: [&str; 57] = [
     ".kafka_cleanshutdown",
     ".lock",
     "abort",
@@ -27,6 +27,7 @@ const NAMES: [&str; 54] = [
     "consumerFilter.json.bak",
     "consumerOffset.json",
     "consumerOffset.json.bak",
+    "consumerOffsets",
     "consumerOrderInfo.json",
     "consumerOrderInfo.json.bak",
     "delayOffset.json",
@@ -49,6 +50,7 @@ const NAMES: [&str; 54] = [
     "server.properties",
     "subscriptionGroup.json",
     "subscriptionGroup.json.bak",
+    "subscriptionGroups",
     "timercheck",
     "timerlog",
     "timermetrics",
@@ -56,6 +58,7 @@ const NAMES: [&str; 54] = [
     "timerwheel",
     "topicQueueMapping.json",
     "topicQueueMapping.json.bak",
+    "topics",
     "topics.json",
     "topics.json.bak",
     "transactionMetrics",

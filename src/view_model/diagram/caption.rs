@@ -9,7 +9,7 @@ use crate::view_model::Tone;
 
 /// The room for a pin or for the number of a step.
 const INDENT: f64 = 2.0 * RADIUS + 8.0;
-const COST_WIDTH: f64 = 180.0;
+const COST_WIDTH: f64 = 165.0;
 const GAP: f64 = 8.0;
 
 /// A kind of text. `scale` is its width relative to the labels of a diagram.
@@ -22,7 +22,7 @@ struct Style {
 
 const TITLE: Style = Style {
     class: "heading",
-    scale: 1.5,
+    scale: 1.65,
     line: 26.0,
 };
 const VERDICT: Style = Style {
@@ -32,7 +32,7 @@ const VERDICT: Style = Style {
 };
 const BODY: Style = Style {
     class: "key",
-    scale: 1.05,
+    scale: 1.0,
     line: 18.0,
 };
 const SMALL: Style = Style {

@@ -82,7 +82,7 @@ fn cause(context: &SummaryContext<'_>) -> Sentence {
         keys::INCIDENT_STOP
     };
     let stop = context.sentence(stop, &facts! { family = &outcome.broker.family });
-    let mut facts = facts! { stop = stop.to_string() };
+    let facts = facts! { stop = stop.to_string() };
     // The failure of such a startup is only a symptom.
     if let Headline::Precondition(finding) = context.diagnosis.headline() {
         let cause = context
@@ -98,16 +98,10 @@ fn cause(context: &SummaryContext<'_>) -> Sentence {
         .iter()
         .filter(|it| it.is_cause());
     let (downtime, faults): (Vec<_>, Vec<_>) = causes.partition(|it| it.is_downtime());
-    let mut problems = faults.into_iter().chain(downtime);
-    match problems.next() {
-        Some(problem) => {
-            if let more @ 1.. = problems.filter(|other| other.id() == problem.id()).count() {
-                facts.extend(facts! { n = more.saturating_add(1) });
-            }
-            context
-                .sentence(kind_of_cause(problem), &facts)
-                .then(describe_cause(context, problem).first_sentence())
-        }
+    match faults.into_iter().chain(downtime).next() {
+        Some(problem) => context
+            .sentence(kind_of_cause(problem), &facts)
+            .then(describe_cause(context, problem).first_sentence()),
         None if context.diagnosis.action() == AdvisedAction::Unknown => {
             context.sentence(keys::INCIDENT_CAUSE_UNKNOWN, &facts)
         }

@@ -18,6 +18,11 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) -> Option<i64> {
     let (input, options) = (canvas.input, canvas.options);
     partition_list::draw(canvas);
     let log = PartitionLog::named(&input, options.log)?;
+    // Its row in the list already says that it has no records.
+    let has_ranges = !problems::ranges_with_damage(canvas, &log).is_empty();
+    if canvas.is_summary && !has_ranges {
+        return None;
+    }
     let heading = canvas.next_line(LINE + 6.0);
     canvas.add([row_name(log.name, options.width, heading.band)]);
 
