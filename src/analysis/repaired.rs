@@ -140,6 +140,8 @@ impl Analysis {
         let visit = &mut |loss| table.add(&loss, &startup.outcome.map.clock);
         let (baseline, options) = (repaired.baseline(), &repaired.options);
         outcome.losses = visit_losses(baseline, startup, options, visit, progress)?;
+        let forecast = options.at.and_then(|time_ms| repaired.retention(time_ms));
+        outcome.mark_expiring_files(&forecast.unwrap_or_default().files);
         let mut losses = table.map;
         repaired.complete_map(&mut losses)?;
         Ok(Some(RepairedStartup { outcome, losses }))

@@ -112,7 +112,7 @@ fn saved_picture(words: &ClusterWords<'_>, options: &ReportOptions) -> String {
     let incident = ClusterIncident::new(words);
     let metadata = metadata(comparison, &incident, options);
     let diagram = diagram::replicas::draw(comparison, language, WIDTH);
-    svg_file(&caption(incident.title, metadata, &summary, options).around(diagram, language))
+    svg_file(&caption(incident.title, metadata, &summary, language).around(diagram, language))
 }
 
 fn blocks(words: &ClusterWords<'_>, options: &ReportOptions) -> Vec<Block> {

@@ -64,8 +64,10 @@ pub(super) fn write_first_page(
             figure.caption.clone(),
         ));
     }
-    if outcome.end.kind != EndKind::Unreadable {
-        write_warnings(report, summary, document);
+    let warnings = warnings(report);
+    if !warnings.is_empty() {
+        document.heading(keys::GROUPS_WARNINGS);
+        document.list(warnings);
     }
     write_assumptions(summary, document);
     let notes = [method]
@@ -286,10 +288,13 @@ fn impact(report: &ReportContext<'_>, summary: &Summary) -> Option<Sentence> {
 
 /// Lists the first warnings, and how many are left out. The appendix has the applications' own
 /// failures, which are no part of the incident.
-fn write_warnings(report: &ReportContext<'_>, summary: &Summary, document: &mut Document) {
+pub(super) fn warnings(report: &ReportContext<'_>) -> Vec<Sentence> {
+    if report.outcome.end.kind == EndKind::Unreadable {
+        return Vec::new();
+    }
     // Warnings about retention come first, because data that is deleted soon after startup matters
     // more than what recovery itself does.
-    let mut warnings: Vec<_> = summary.warnings.iter().collect();
+    let mut warnings: Vec<_> = report.summary.warnings.iter().collect();
     warnings.retain(|warning| !warning.finding.is(FindingRole::Workload));
     warnings.order_by_cached_key(|warning| !warning.finding.is_later());
     let mut items: Vec<Sentence> = warnings
@@ -302,10 +307,7 @@ fn write_warnings(report: &ReportContext<'_>, summary: &Summary, document: &mut 
         let facts = facts! { n = omitted };
         items.push(report.sentence(keys::REPORT_MORE_WARNINGS, &facts));
     }
-    if !items.is_empty() {
-        document.heading(keys::GROUPS_WARNINGS);
-        document.list(items);
-    }
+    items
 }
 
 /// Says when the lost messages were stored, and which topics lose the most.
@@ -340,5 +342,7 @@ fn describe_affected_topics(report: &ReportContext<'_>, topics: &[LostTopic]) ->
     };
     let names = Fact::text(names.join(report.translate(keys::LOSSES_AND)));
     let which = report.sentence(key, &facts! { n = topics.len(), names = names });
-    when.into_iter().chain([which]).collect()
+    let has_internal = (topics.iter().take(MAX_TOPICS)).any(|it| is_internal_topic(&it.topic));
+    let internal = has_internal.then(|| report.sentence(keys::REPORT_IMPACT_INTERNAL, &facts! {}));
+    when.into_iter().chain([which]).chain(internal).collect()
 }

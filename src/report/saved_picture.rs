@@ -1,33 +1,33 @@
 //! A picture as a file of its own, with the words that let it stand alone.
 
-use super::first_page::{metadata_lines, title, what_was_checked};
+use super::ReportContext;
+use super::first_page::{metadata_lines, title, warnings, what_was_checked};
 use super::picture::{result_diagram, svg_file};
-use super::{ReportContext, ReportOptions};
 use crate::language::{Language, Sentence, keys};
 use crate::view_model::diagram::Diagram;
 use crate::view_model::diagram::caption::{Caption, KeyRow};
+use crate::view_model::results::reconcile::describe_unlisted_losses;
 use crate::view_model::summary::{Summary, edited_notice};
 
 /// Returns the picture of one store. If the report has a figure, that chooses the view.
 pub(super) fn render(report: &ReportContext<'_>) -> String {
     let (summary, language) = (&report.summary, report.language);
     let notice = edited_notice(report.outcome, language);
-    let mut caption = caption(
-        title(report),
-        metadata_lines(report),
-        summary,
-        report.options,
-    );
+    let mut caption = caption(title(report), metadata_lines(report), summary, language);
     caption.notice = notice.unwrap_or_default().to_string();
+    caption.warnings = warnings(report).iter().map(Sentence::to_string).collect();
+    let plans = report.evidence.plans.as_deref().unwrap_or_default();
+    let unlisted = describe_unlisted_losses(plans, language);
+    caption
+        .assumptions
+        .extend(unlisted.map(|note| note.to_string()));
     if summary.causes.is_empty() {
-        // The key has no row that would state the costs of any crash.
+        // The warnings have the costs of any crash.
         caption.problems.clear();
-        let harm = (report.incident.worst_harm.as_ref()).map(|_| &report.incident.harm);
-        let lead = harm
-            .cloned()
-            .unwrap_or_default()
-            .then(what_was_checked(report));
-        caption.lead = lead.to_string();
+        caption.lead = what_was_checked(report).to_string();
+    } else if report.incident.has_several_harms {
+        // The verdict names only one.
+        caption.lead = report.incident.harm.to_string();
     }
     let diagram = result_diagram(report, report.figures.first());
     svg_file(&caption.around(diagram.unwrap_or_else(nothing), language))
@@ -47,18 +47,16 @@ pub(super) fn caption(
     title: String,
     metadata: Vec<(&str, String)>,
     summary: &Summary,
-    options: &ReportOptions,
+    language: Language,
 ) -> Caption {
-    let language = options.language;
     let details = metadata
         .into_iter()
         .map(|(name, it)| format!("{name}: {it}"));
     let notes = summary.branches.iter().chain(&summary.conditions);
-    let method = language.text(keys::PICTURE_METHOD).to_owned();
     Caption {
         title,
         details: details.collect(),
-        small_print: notes.map(Sentence::to_string).chain([method]).collect(),
+        assumptions: notes.map(Sentence::to_string).collect(),
         ..advice(summary, language)
     }
 }

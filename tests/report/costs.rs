@@ -67,7 +67,7 @@ fn retention_hides_no_loss_and_takes_one_step() {
 fn a_precaution_is_not_credited_with_a_harm_that_remains() {
     let text = first_page(&operation("kafka-stray-written", ""));
     assert!(
-        text.contains("| Records not served | Shown by the next analysis |"),
+        text.contains("| Records not served | Depends on a manual step |"),
         "{text}"
     );
     assert!(!text.contains("loses no record"), "{text}");

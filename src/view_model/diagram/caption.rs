@@ -1,5 +1,5 @@
 //! The words around a picture that is a file of its own: a heading above it, and below it the key
-//! to its pins and the steps.
+//! to its pins, the steps and the caveats.
 
 use super::Diagram;
 use super::pin::{RADIUS, numbered_disc};
@@ -54,8 +54,8 @@ pub(crate) struct Caption {
     pub details: Vec<String>,
     pub problems: Vec<KeyRow>,
     pub steps: Vec<String>,
-    /// One paragraph for each note.
-    pub small_print: Vec<String>,
+    pub warnings: Vec<String>,
+    pub assumptions: Vec<String>,
 }
 
 /// One row of the key.
@@ -90,10 +90,16 @@ impl Caption {
         (page.elements).push(group("", diagram.elements).with_attribute("transform", offset));
         page.y += diagram.height + GAP;
         page.key(&self.problems, language);
-        page.steps(&self.steps, language);
-        for note in &self.small_print {
-            page.paragraph(SMALL, 0.0, note);
-        }
+        let number = |number| format!("{number}.");
+        let bullet = |_| "•".to_owned();
+        page.list(language.text(keys::PICTURE_STEPS), &self.steps, number);
+        page.list(language.text(keys::GROUPS_WARNINGS), &self.warnings, bullet);
+        page.list(
+            language.text(keys::REPORT_ASSUMPTIONS),
+            &self.assumptions,
+            bullet,
+        );
+        page.paragraph(SMALL, 0.0, language.text(keys::PICTURE_METHOD));
         Diagram {
             width,
             height: page.y,
@@ -170,14 +176,15 @@ impl Page {
         self.y += GAP;
     }
 
-    fn steps(&mut self, steps: &[String], language: Language) {
-        if steps.is_empty() {
+    /// Adds a list below its heading. `marker` gets the number of each item.
+    fn list(&mut self, heading: &str, items: &[String], marker: fn(usize) -> String) {
+        if items.is_empty() {
             return;
         }
-        self.paragraph(VERDICT, 0.0, language.text(keys::PICTURE_STEPS));
-        for (number, step) in (1usize..).zip(steps) {
-            self.lines(BODY, 0.0, vec![format!("{number}.")]);
-            self.paragraph(BODY, INDENT, step);
+        self.paragraph(VERDICT, 0.0, heading);
+        for (number, item) in (1..).zip(items) {
+            self.lines(BODY, 0.0, vec![marker(number)]);
+            self.paragraph(BODY, INDENT, item);
         }
         self.y += GAP;
     }

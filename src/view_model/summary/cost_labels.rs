@@ -1,7 +1,7 @@
 //! Says in a few words what problems cost as it is, and after the steps.
 
 use super::SummaryContext;
-use crate::advice::{Consequence, Problem};
+use crate::advice::{AdvisedStep, Consequence, Problem};
 use crate::facts;
 use crate::language::{FindingText, Language, keys};
 use crate::model::harm::Harm;
@@ -89,7 +89,20 @@ pub(super) fn other_costs(context: &SummaryContext<'_>) -> Option<CostLabels> {
 }
 
 fn labels(context: &SummaryContext<'_>, consequences: [Consequence; 2], tone: Tone) -> CostLabels {
-    let [as_it_is, after_steps] = consequences.map(|consequence| describe(context, consequence));
+    // A mere side effect would not say what becomes of the main harm.
+    let side_effects = [
+        Harm::EarlyDelivery,
+        Harm::ShiftedOffsets,
+        Harm::Redelivery,
+        Harm::LostIndex,
+    ];
+    let is_prevented = matches!(&consequences, [now, Consequence::Harms { harms, .. }]
+        if now.is_serious() && harms.keys().all(|harm| side_effects.contains(harm)));
+    let [as_it_is, mut after_steps] =
+        consequences.map(|consequence| describe(context, consequence));
+    if is_prevented {
+        after_steps.insert(0, context.text(keys::HARM_AVOIDED).to_string());
+    }
     CostLabels {
         as_it_is,
         after_steps,
@@ -132,7 +145,16 @@ fn describe(context: &SummaryContext<'_>, consequence: Consequence) -> Vec<Strin
         Consequence::DependsOnRestore => keys::HARM_RESTORED,
         Consequence::Avoided => keys::HARM_AVOIDED,
         Consequence::AvoidedByHand => keys::HARM_AVOIDED_BY_HAND,
-        Consequence::DependsOnStep => keys::HARM_BY_HAND,
+        Consequence::DependsOnStep
+            if context
+                .diagnosis
+                .steps()
+                .iter()
+                .any(AdvisedStep::analyses_again) =>
+        {
+            keys::HARM_BY_HAND
+        }
+        Consequence::DependsOnStep => keys::HARM_DEPENDS,
     };
     vec![context.text(key).to_string()]
 }

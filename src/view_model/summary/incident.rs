@@ -24,6 +24,7 @@ pub(crate) struct Incident {
     pub assumptions: Sentence,
     /// The worst harms as a clause, for a title.
     pub worst_harm: Option<String>,
+    pub has_several_harms: bool,
     /// True if the main problem is what an earlier startup has lost.
     pub has_earlier_loss: bool,
     /// True if the broker may start, has no problem and does no harm.
@@ -40,6 +41,7 @@ impl Diagnosed<'_> {
             harm: harm(context, &harms).then(earlier_loss_beside_cause(context)),
             remedy: remedy(context),
             assumptions: basis::assumptions(context),
+            has_several_harms: harms.len() > 1,
             has_earlier_loss: opens_with_earlier_loss(context),
             loses_nothing: harms.is_empty()
                 && self.diagnosis.action() == AdvisedAction::Start

@@ -163,6 +163,18 @@ fn draw_index(canvas: &mut Canvas<'_>) {
     problems::draw_on_row(canvas, &track, |it| {
         (it.kind == SiteKind::KeyIndex).then_some(track.left)
     });
+    // Without a tooltip, a red bar here would look like lost messages.
+    let mut drawn = canvas
+        .tracks
+        .rows
+        .last()
+        .into_iter()
+        .flat_map(|row| &row.ranges);
+    if canvas.is_summary && drawn.any(|(range, _)| range.paint.is_loss()) {
+        let line = canvas.next_line(LINE);
+        let note = input.language.text(keys::TRACKS_INDEX_GAP);
+        canvas.add([text("count", line.left, line.band.baseline(), note)]);
+    }
 }
 
 /// Draws the entire log, with a frame around the visible part.
