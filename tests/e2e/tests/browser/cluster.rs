@@ -186,17 +186,18 @@ fn a_saved_timeline_has_the_nodes_own_verdict_only_if_that_is_the_advice() -> Re
     browser.wait_for_element("#verdict .action")?;
     let lead = browser.text("#verdict .action")?;
     browser.show("recovery")?;
-    let has_verdict = || -> Result<bool> {
+    let saved = || -> Result<String> {
         let svg = crate::picture::download(
             &browser,
             &["#picture-menu", "#picture-svg"],
             "storescope-timeline.svg",
         )?;
-        Ok(String::from_utf8(svg)?.contains(lead.trim()))
+        Ok(String::from_utf8(svg)?)
     };
-    assert!(has_verdict()?, "{lead}");
+    assert!(saved()?.contains(lead.trim()), "{lead}");
     browser.click("#node-alone")?;
-    assert!(!has_verdict()?, "{lead}");
+    let of_cluster = saved()?;
+    assert!(!of_cluster.contains(lead.trim()) && of_cluster.contains("Do not start any node"));
     Ok(())
 }
 

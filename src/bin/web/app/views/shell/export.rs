@@ -12,6 +12,7 @@ use crate::app::history::is_page_opened_from_disk;
 use crate::app::query;
 use crate::app::query_sender::QuerySender;
 use crate::app::state::PtrEqRc;
+use crate::app::views::widgets::report_request::{report_options, request_report};
 use crate::app::views::widgets::tracks::picture::{self, PictureFormat};
 use crate::app::views::widgets::{clipboard, download};
 use crate::app::views::{ViewProps, sentence};
@@ -343,24 +344,18 @@ impl Exporter {
 
     /// Requests the report of all nodes if those are shown, and otherwise that of the open store.
     fn request_report(&self, options: ReportOptions, on_report: impl Fn(String) + 'static) {
-        if let Some(cluster) = &self.cluster {
-            let comparison = Box::new(ReplicaComparison::clone(cluster));
-            self.queries.send(
-                query::ExportClusterReport {
-                    comparison,
-                    options,
-                },
-                on_report,
-            );
-        } else {
-            // The author's figures belong to the document, and not to its picture.
-            let figures = match options.format {
-                Format::Svg => Vec::new(),
-                _ => self.figures.clone(),
-            };
-            self.queries
-                .send(query::ExportReport { options, figures }, on_report);
-        }
+        // The author's figures belong to the document, and not to its picture.
+        let figures = match options.format {
+            Format::Svg => Vec::new(),
+            _ => self.figures.clone(),
+        };
+        request_report(
+            &self.queries,
+            self.cluster.as_deref(),
+            options,
+            figures,
+            on_report,
+        );
     }
 
     fn show_preview(&self, notes: &AuthorNotes) {
@@ -494,22 +489,6 @@ pub fn copy_outcome_json(view: &ViewProps) {
             copy.emit(json);
         }
     });
-}
-
-fn report_options(
-    format: Format,
-    language: Language,
-    with_names: bool,
-    notes: &AuthorNotes,
-) -> ReportOptions {
-    ReportOptions {
-        format,
-        language,
-        made_ms: Some(js_sys::Date::now() as i64),
-        with_names,
-        words: notes.clone(),
-        picture: None,
-    }
 }
 
 fn download_exported_analysis(

@@ -1,20 +1,23 @@
 //! The menu that saves the tracks as a picture. The worker draws it, because only it can redact the
 //! problems and the steps.
 
-use crate::app::query::ExportReport;
 use crate::app::query_sender::QuerySender;
+use crate::app::state::PtrEqRc;
 use crate::app::views::widgets::focus::{close_menu, close_menu_on_escape};
+use crate::app::views::widgets::report_request::{report_options, request_report};
 use crate::app::views::widgets::tracks::picture::{self, PictureFormat};
+use storescope::contents::replicas::ReplicaComparison;
 use storescope::facts;
 use storescope::language::{Language, keys};
 use storescope::report::consequences::AuthorNotes;
-use storescope::report::{Figure, Format, ReportOptions};
+use storescope::report::{Figure, Format};
 use yew::prelude::*;
 
 #[derive(PartialEq, Properties)]
 pub struct PictureMenuProps {
     /// What the tracks show.
     pub figure: Figure,
+    pub cluster: Option<PtrEqRc<ReplicaComparison>>,
     pub queries: QuerySender,
     pub language: Language,
 }
@@ -25,19 +28,14 @@ pub fn PictureMenu(props: &PictureMenuProps) -> Html {
     let (with_names, error) = (use_state(|| false), use_state(|| None));
     let save = |id: &'static str, label: &'static str, format: PictureFormat| {
         let (queries, figure) = (props.queries.clone(), props.figure.clone());
+        let cluster = props.cluster.clone();
         let (with_names, error) = (*with_names, error.setter());
         let onclick = move |event: MouseEvent| {
             close_menu(&event);
-            let options = ReportOptions {
-                format: Format::Svg,
-                language,
-                made_ms: Some(js_sys::Date::now() as i64),
-                with_names,
-                words: AuthorNotes::default(),
-                picture: None,
-            };
+            let options =
+                report_options(Format::Svg, language, with_names, &AuthorNotes::default());
             let (figures, error) = (vec![figure.clone()], error.clone());
-            queries.send(ExportReport { options, figures }, move |svg| {
+            request_report(&queries, cluster.as_deref(), options, figures, move |svg| {
                 let error = error.clone();
                 wasm_bindgen_futures::spawn_local(async move {
                     error.set(

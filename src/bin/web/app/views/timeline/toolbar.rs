@@ -69,7 +69,10 @@ impl TimelineView {
                     { language.text(target_key) }
                 </button>
                 if !self.shows_table {
-                    <PictureMenu figure={self.viewport.figure(&ctx.props().view)} queries={store.queries.clone()} language={*language} />
+                    if !store.awaits_comparison() {
+                        <PictureMenu figure={self.viewport.figure(&ctx.props().view)} cluster={store.comparison().cloned()}
+                            queries={store.queries.clone()} language={*language} />
+                    }
                 }
                 { self.render_menu(ctx) }
             </div>

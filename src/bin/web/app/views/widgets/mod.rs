@@ -17,6 +17,7 @@ pub mod list_notes;
 pub mod play_button;
 pub mod recovery_player;
 pub mod release_picker;
+pub mod report_request;
 pub mod scroll;
 pub mod state_switch;
 pub mod svg;
