@@ -103,6 +103,7 @@ impl Diagnosis {
         let is_side_effect = !is_harmless && remedies().next().is_none();
         let after_steps = match &after {
             _ if self.action == AdvisedAction::Unknown => Consequence::Unknown,
+            _ if analyses_again && self.begins_with_moving_files() => Consequence::DependsOnStep,
             None if self.action == AdvisedAction::Restore => Consequence::DependsOnRestore,
             _ if !is_harmless && remedies().any(Remedy::needs_copy) => {
                 Consequence::DependsOnRestore
@@ -130,6 +131,11 @@ impl Diagnosis {
             }
         };
         [as_it_is, after_steps]
+    }
+
+    /// Returns true if the store must first be rearranged, which no plan has simulated.
+    fn begins_with_moving_files(&self) -> bool {
+        matches!(self.headline(), Headline::Precondition(finding) if finding.has_cure(Cure::MoveFiles))
     }
 
     /// Returns true if the steps export every message that stays lost.

@@ -1,8 +1,9 @@
 //! The table of problems agrees with the headline and the steps.
 
 use super::opening::written;
-use crate::support::incidents::{operation, site};
+use crate::support::incidents::{incident, operation, site};
 use crate::support::scratch::Scratch;
+use std::fs;
 
 fn first_page(store: &Scratch) -> String {
     let report = written(store, "report", "report.md");
@@ -140,4 +141,33 @@ fn a_plan_says_in_words_which_repair_it_lacks() {
     let store = operation("rocketmq-timed-message-too-large", "");
     let report = written(&store, "report", "report.md");
     assert!(report.contains("exceeds the size limit"), "{report}");
+}
+
+#[test]
+fn files_that_must_be_deleted_are_one_cause_and_need_no_restore() {
+    let store = incident("kafka-killed");
+    for partition in fs::read_dir(&store.store).unwrap() {
+        let folder = partition.unwrap().path();
+        // No repair changes the metadata log, so such a file there is only a failure.
+        if folder.is_dir() && !folder.ends_with("__cluster_metadata-0") {
+            fs::write(
+                folder.join("._00000000000000000000.log"),
+                b"\0\x05\x16\x07\0\x02\0\0Mac OS X",
+            )
+            .unwrap();
+        }
+    }
+    let text = first_page(&store);
+    assert!(
+        text.contains("| Startup fails | Shown by the next analysis |"),
+        "{text}"
+    );
+    assert!(!text.contains("| 2 |"), "{text}");
+}
+
+#[test]
+fn a_warning_says_if_its_count_does_not_hold_after_the_repair() {
+    let text = first_page(&operation("rocketmq-nine-topics-lost", ""));
+    let warning = "- Without the repair: 58 timed messages will be delivered twice.";
+    assert!(text.contains(warning), "{text}");
 }

@@ -19,7 +19,7 @@ use crate::model::result::losses::LossFate;
 use crate::model::result::outcome::{EndKind, Fate};
 use crate::model::result::plan::Plan;
 use crate::model::result::problem::{Cause, CauseKind, Origin, Problem, Remedy};
-use crate::model::{Fact, Finding, Location, Outcome, Severity};
+use crate::model::{Fact, Finding, Location, Outcome, Severity, Step};
 
 /// The harms that a plan counts as a whole, and not message by message.
 const SIDE_EFFECTS: [Harm; 12] = [
@@ -299,7 +299,11 @@ fn failure(outcome: &Outcome) -> Option<Problem> {
     let earlier = (RuleRole::of(rule) == RuleRole::FailsAfterEarlierError)
         .then(|| steps.clone().find(|step| step.kind == StepKind::Refuse))
         .flatten();
-    let step = earlier.or_else(|| steps.rfind(|step| step.rule == *rule));
+    // Several partitions can fail alike, and the startup reports only one of them.
+    let is_reported =
+        |step: &&Step| step.rule == *rule && step.facts.get("path") == end.facts.get("path");
+    let reported = steps.clone().rfind(is_reported);
+    let step = (earlier.or(reported)).or_else(|| steps.rfind(|step| step.rule == *rule));
     let (rule, facts) = earlier.map_or((rule, &end.facts), |step| (&step.rule, &step.facts));
     let mut cause = Cause::new(CauseKind::Failure, facts.clone());
     cause.rule = Some(rule.to_string());

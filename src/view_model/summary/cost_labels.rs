@@ -6,6 +6,7 @@ use crate::facts;
 use crate::language::{FindingText, Language, keys};
 use crate::model::harm::Harm;
 use crate::model::result::outcome::EndKind;
+use crate::model::result::problem::Remedy;
 use crate::view_model::Tone;
 
 /// A cell names this many harms, the most serious first.
@@ -58,7 +59,13 @@ pub(super) fn cost_labels(context: &SummaryContext<'_>, problems: &[&Problem]) -
     } else {
         Tone::Warn
     };
+    let mut remedies = problems.iter().flat_map(|problem| &problem.remedies);
+    let is_prevented =
+        remedies.any(Remedy::applies_plan) && leaves_only_side_effects(&consequences);
     let mut labels = labels(context, consequences, tone);
+    if is_prevented {
+        (labels.after_steps).insert(0, context.text(keys::HARM_AVOIDED).to_string());
+    }
     if let Some(label) = stated {
         let is_unchanged = labels.after_steps == labels.as_it_is;
         labels.as_it_is = vec![label.to_string()];
@@ -67,6 +74,19 @@ pub(super) fn cost_labels(context: &SummaryContext<'_>, problems: &[&Problem]) -
         }
     }
     labels
+}
+
+/// Returns true if the cost after the steps alone would not say what becomes of a serious harm.
+fn leaves_only_side_effects([now, after]: &[Consequence; 2]) -> bool {
+    use Harm::{EarlyDelivery, LostIndex, Redelivery, ShiftedOffsets};
+    let is_side_effect = |harm| {
+        matches!(
+            harm,
+            &(EarlyDelivery | ShiftedOffsets | Redelivery | LostIndex)
+        )
+    };
+    now.is_serious()
+        && matches!(after, Consequence::Harms { harms, .. } if harms.keys().all(is_side_effect))
 }
 
 /// Returns the costs of `count` messages that absent files may explain.
@@ -89,20 +109,7 @@ pub(super) fn other_costs(context: &SummaryContext<'_>) -> Option<CostLabels> {
 }
 
 fn labels(context: &SummaryContext<'_>, consequences: [Consequence; 2], tone: Tone) -> CostLabels {
-    // A mere side effect would not say what becomes of the main harm.
-    let side_effects = [
-        Harm::EarlyDelivery,
-        Harm::ShiftedOffsets,
-        Harm::Redelivery,
-        Harm::LostIndex,
-    ];
-    let is_prevented = matches!(&consequences, [now, Consequence::Harms { harms, .. }]
-        if now.is_serious() && harms.keys().all(|harm| side_effects.contains(harm)));
-    let [as_it_is, mut after_steps] =
-        consequences.map(|consequence| describe(context, consequence));
-    if is_prevented {
-        after_steps.insert(0, context.text(keys::HARM_AVOIDED).to_string());
-    }
+    let [as_it_is, after_steps] = consequences.map(|consequence| describe(context, consequence));
     CostLabels {
         as_it_is,
         after_steps,
@@ -111,6 +118,7 @@ fn labels(context: &SummaryContext<'_>, consequences: [Consequence; 2], tone: To
 }
 
 fn describe(context: &SummaryContext<'_>, consequence: Consequence) -> Vec<String> {
+    let analyses_again = (context.diagnosis.steps().iter()).any(AdvisedStep::analyses_again);
     let key = match consequence {
         Consequence::Harms {
             harms,
@@ -145,15 +153,7 @@ fn describe(context: &SummaryContext<'_>, consequence: Consequence) -> Vec<Strin
         Consequence::DependsOnRestore => keys::HARM_RESTORED,
         Consequence::Avoided => keys::HARM_AVOIDED,
         Consequence::AvoidedByHand => keys::HARM_AVOIDED_BY_HAND,
-        Consequence::DependsOnStep
-            if context
-                .diagnosis
-                .steps()
-                .iter()
-                .any(AdvisedStep::analyses_again) =>
-        {
-            keys::HARM_BY_HAND
-        }
+        Consequence::DependsOnStep if analyses_again => keys::HARM_BY_HAND,
         Consequence::DependsOnStep => keys::HARM_DEPENDS,
     };
     vec![context.text(key).to_string()]

@@ -40,7 +40,14 @@ pub(super) fn warnings(context: &SummaryContext<'_>, hazards: &[Finding]) -> Vec
     let repaired = remedies
         .filter_map(Remedy::finding)
         .filter(|it| it.is_after_repair());
-    let recounted = SortedSet::from_iter(repaired.map(Finding::harm));
+    let mut recounted = SortedSet::from_iter(repaired.map(Finding::harm));
+    let ledgers = context
+        .diagnosis
+        .as_it_is()
+        .zip(context.diagnosis.advised());
+    if ledgers.is_some_and(|(now, after)| now.redelivered() != after.redelivered()) {
+        recounted.insert(Some(Harm::Redelivery));
+    }
     for Warning { short, finding, .. } in &mut first_of_kind {
         if finding.affected_messages().is_some()
             && !finding.is_after_repair()

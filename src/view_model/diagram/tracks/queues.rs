@@ -1,14 +1,14 @@
 //! The tracks of a broker with one commit log: the overview, the log, its topics and its index.
 
 use super::canvas::{Canvas, LINE, bars};
-use super::{Subject, TrackOptions, checkpoint, close_up, problems, search};
+use super::{Subject, Track, TrackOptions, checkpoint, close_up, problems, search};
 use crate::collections::SortedMap;
 use crate::decode::num::{long_len, pos_of, usize_of};
 use crate::facts;
 use crate::language::{keys, numbers};
 use crate::view_model::common::scale::{ScaleSegment, to_float, to_int};
 use crate::view_model::diagram::log_row::{
-    RowGeometry, log_ranges_at, row_name, scanned_log_ranges,
+    LabelledRange, RowGeometry, log_ranges_at, row_name, scanned_log_ranges,
 };
 use crate::view_model::diagram::pin::SiteKind;
 use crate::view_model::diagram::rows::{
@@ -164,13 +164,8 @@ fn draw_index(canvas: &mut Canvas<'_>) {
         (it.kind == SiteKind::KeyIndex).then_some(track.left)
     });
     // Without a tooltip, a red bar here would look like lost messages.
-    let mut drawn = canvas
-        .tracks
-        .rows
-        .last()
-        .into_iter()
-        .flat_map(|row| &row.ranges);
-    if canvas.is_summary && drawn.any(|(range, _)| range.paint.is_loss()) {
+    let has_gap = |row: &Track| row.ranges.iter().any(|(range, _)| range.paint.is_loss());
+    if canvas.is_summary && canvas.tracks.rows.last().is_some_and(has_gap) {
         let line = canvas.next_line(LINE);
         let note = input.language.text(keys::TRACKS_INDEX_GAP);
         canvas.add([text("count", line.left, line.band.baseline(), note)]);
@@ -278,7 +273,19 @@ fn draw_topic(canvas: &mut Canvas<'_>, row: &DiagramRow<'_>, gap: f64, readers: 
         ranges.extend(row.lost_ranges(&input, &track));
     }
     let name = row.name(&input);
-    let element = group("queue", [label, centre_line(&track)])
+    // An empty row would look like a queue without entries.
+    let is_outside = |(range, _): &LabelledRange| range.to < track.scale.from;
+    let is_older = canvas.is_summary && !ranges.is_empty() && ranges.iter().all(is_outside);
+    let background = match is_older {
+        true => text(
+            "count",
+            track.left,
+            track.band.baseline(),
+            input.language.text(keys::TRACKS_ONLY_OLDER),
+        ),
+        false => centre_line(&track),
+    };
+    let element = group("queue", [label, background])
         .with_attribute("data-row", &name)
         .with_children(canvas.draw_track(
             name,
