@@ -95,7 +95,7 @@ fn absent_partitions_need_no_backup_if_other_replicas_are_in_sync() {
         &store,
         &[
             "restored 1 absent partition, scratch-0",
-            "can fetch 105 more",
+            "can fetch 105 other partitions",
         ],
     );
 }
