@@ -38,11 +38,19 @@ const MAX_LOST_KEYS: usize = 100_000;
 /// The lost messages, any of which can be the record that handled another.
 #[derive(Default)]
 pub(crate) struct LostRecords {
-    /// Each queue that loses messages, and the number of its recent ones without a known key.
-    unidentified: HashMap<String, HashMap<i32, usize, FixedState>, FixedState>,
+    /// Each queue that loses messages, by its topic and id.
+    queues: HashMap<String, HashMap<i32, QueueLosses, FixedState>, FixedState>,
     recent_keys: HashSet<Vec<u8>, FixedState>,
     /// True if the log itself loses a half message, and so perhaps the decision on another.
     lacks_half_records: bool,
+}
+
+#[derive(Default)]
+struct QueueLosses {
+    /// The number of its recent lost messages without a known key.
+    unidentified: usize,
+    /// The lowest queue offset of a lost message.
+    first_offset: Option<i64>,
 }
 
 impl LostRecords {
@@ -57,17 +65,21 @@ impl LostRecords {
             }
             _ => 1,
         };
-        self.add_unidentified(&loss.topic, loss.slot.queue_number(), unidentified);
+        let queue = self.queue_mut(&loss.topic, loss.slot.queue_number());
+        let offset = loss.slot.offset();
+        queue.unidentified = queue.unidentified.saturating_add(unidentified);
+        queue.first_offset = Some(queue.first_offset.map_or(offset, |first| first.min(offset)));
     }
 
     /// Adds `count` records of a queue whose keys are unknown, such as those that fillers replace.
     pub fn add_unidentified(&mut self, topic: &str, id: i32, count: usize) {
-        let queues = match self.unidentified.get_mut(topic) {
-            Some(queues) => queues,
-            None => self.unidentified.entry(topic.to_owned()).or_default(),
-        };
-        let total = queues.entry(id).or_default();
-        *total = total.saturating_add(count);
+        let queue = self.queue_mut(topic, id);
+        queue.unidentified = queue.unidentified.saturating_add(count);
+    }
+
+    fn queue_mut(&mut self, topic: &str, id: i32) -> &mut QueueLosses {
+        let queues = self.queues.entry(topic.to_owned()).or_default();
+        queues.entry(id).or_default()
     }
 
     /// Notes that the queue of half messages lacks a decided one, whose offset another may share.
@@ -77,7 +89,13 @@ impl LostRecords {
 
     /// Returns `None` for a queue that loses nothing.
     fn unidentified_in(&self, topic: &str, id: i32) -> Option<usize> {
-        self.unidentified.get(topic)?.get(&id).copied()
+        Some(self.queues.get(topic)?.get(&id)?.unidentified)
+    }
+
+    /// Returns true if a queue loses its message at `offset`, or an earlier one.
+    fn reach_back_to(&self, topic: &str, id: i32, offset: i64) -> bool {
+        let first = || self.queues.get(topic)?.get(&id)?.first_offset;
+        first().is_some_and(|first| first <= offset)
     }
 }
 
@@ -309,10 +327,10 @@ impl QueueReader<'_> {
         }
         let mut kept = Vec::new();
         for ((topic, id), mut messages) in by_queue {
-            let unidentified = lost.unidentified_in(&topic, id);
             // A queue that is younger than a message may be that of a topic that was created again.
-            if unidentified.is_none() {
-                let first = running.offset_range(&topic, id).min_offset;
+            // Its age is unknown only if it loses its first message.
+            let first = running.offset_range(&topic, id).min_offset;
+            if !lost.reach_back_to(&topic, id, first) {
                 let begins = running.store_time(&topic, id, first)?;
                 messages.retain(|message| begins.is_some_and(|time| time <= message.not_before));
             }
@@ -323,7 +341,7 @@ impl QueueReader<'_> {
             let delivered = self.find_keys_stored_since(&topic, id, since, &keys)?;
             messages.retain(|message| !delivered.contains(&message.key));
             // A torn record has lost its topic too, which is stored after the body.
-            let explained = [unidentified, lost.unidentified_in("", id)];
+            let explained = [&*topic, ""].map(|topic| lost.unidentified_in(topic, id));
             if messages.len() > explained.into_iter().flatten().sum() {
                 kept.append(&mut messages);
             }
