@@ -18,11 +18,13 @@ fn assert_has_finding(store: &Scratch, id: &str) {
 
 #[test]
 fn files_that_macos_adds_are_named_as_such() {
-    let store = healthy();
-    let path = store.store.join("orders-0/._00000000000000000000.log");
-    fs::write(path, b"\0\x05\x16\x07\0\x02\0\0Mac OS X").unwrap();
-    assert_has_finding(&store, "macos-file");
-    assert_says(&store, &["macOS", "Delete every file"]);
+    for folder in ["orders-0", "__cluster_metadata-0"] {
+        let store = healthy();
+        let path = store.store.join(folder).join("._00000000000000000000.log");
+        fs::write(path, b"\0\x05\x16\x07\0\x02\0\0Mac OS X").unwrap();
+        assert_has_finding(&store, "macos-file");
+        assert_says(&store, &["macOS", "Delete every file"]);
+    }
 }
 
 #[test]

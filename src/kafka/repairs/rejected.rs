@@ -132,12 +132,14 @@ fn misnamed_like(store: &Store, rejected: &StorePath) -> Vec<StorePath> {
         .collect()
 }
 
-/// Returns true for a file of the metadata log that the broker does not rebuild. The others are
-/// repaired as in any partition.
+/// Returns true for a file of the metadata log that the broker does not rebuild. The others, and a
+/// stray file with a segment's extension, are repaired as in any partition.
 fn is_primary_metadata(path: &StorePath) -> bool {
     let is_derived = layout::is_index_file_name(path.name())
         || [layout::LEADER_EPOCHS, layout::PARTITION_METADATA].contains(&path.name());
-    path.as_str().split('/').next() == Some(layout::METADATA_DIR) && !is_derived
+    let is_stray =
+        layout::file_role(path) == file_roles::SEGMENT && !is_segment_named_by_offset(path);
+    path.as_str().split('/').next() == Some(layout::METADATA_DIR) && !is_derived && !is_stray
 }
 
 /// Returns a repair that deletes the metadata log of a broker-only node, which then fetches the log
