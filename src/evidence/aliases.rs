@@ -156,11 +156,13 @@ impl Aliases {
         }
     }
 
-    /// Returns the name that replaces a consumer group in a redacted report, such as `group-1`.
+    /// Returns the name that replaces a consumer group in a redacted report, such as `group-1`. The
+    /// broker's own groups keep the prefix by which views recognise them.
     pub fn group_alias(&mut self, name: &str) -> String {
         self.get_or_assign(name, |aliases| {
             aliases.groups = aliases.groups.saturating_add(1);
-            format!("group-{}", aliases.groups)
+            let prefix = reserved_names::built_in_group_prefix(name);
+            format!("{}group-{}", prefix.unwrap_or_default(), aliases.groups)
         })
     }
 

@@ -76,9 +76,14 @@ const BUILT_IN_GROUPS: [&str; 5] = [
 
 /// Returns true for a consumer group that belongs to the broker, and not to an application.
 pub(crate) fn is_built_in_group(group: &str) -> bool {
+    built_in_group_prefix(group).is_some()
+}
+
+/// Returns the prefix by which a group of the broker is recognised.
+pub(crate) fn built_in_group_prefix(group: &str) -> Option<&'static str> {
     BUILT_IN_GROUPS
-        .iter()
-        .any(|prefix| group.starts_with(prefix))
+        .into_iter()
+        .find(|prefix| group.starts_with(prefix))
 }
 
 /// The topics that the brokers create for themselves. Their names are not user data.
