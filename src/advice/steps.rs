@@ -344,11 +344,23 @@ impl Grounds<'_> {
         let undone = (later.iter()).find(|kind| has_role(kind, FindingRole::UndoneCommit));
         steps.extend(undone.map(|kind| self.step(kind.clone(), StepKind::ExportUndone)));
         // Such a step concerns exported messages, and a repair can leave none to export.
-        later.retain(|kind| intact > 0 || !has_role(kind, FindingRole::PassedMessages));
+        later.retain(|kind| {
+            !has_role(kind, FindingRole::PassedMessages) || intact > 0 && self.still_loses(kind)
+        });
         later.extend(self.remedy_after_rebuild().map(|remedy| vec![remedy]));
         let later = (later.into_iter()).map(|kind| self.step(kind, StepKind::AfterStartup));
         steps.extend(self.checks_of_other_nodes());
         around_startup(steps, later.collect(), resend)
+    }
+
+    /// Returns true if a problem with a finding of this `kind` loses messages after the repair.
+    fn still_loses(&self, kind: &[Remedy]) -> bool {
+        let id = kind.iter().find_map(Remedy::finding).map(|it| &it.id);
+        let mut losing = self
+            .problems
+            .iter()
+            .filter(|it| it.lost_as_advised() != Some(0));
+        losing.any(|problem| problem.findings.iter().any(|it| Some(&it.id) == id))
     }
 
     /// Without a copy of the committed offsets, the consumers' own settings decide what they skip.

@@ -159,6 +159,10 @@ pub enum FindingRole {
     Workload,
     /// The log lacks a message of the finding's topic, which later damage would explain.
     MissesDeliveredCopy,
+    /// Queues that have had messages begin again at offset 0.
+    RestartsQueues,
+    /// Startup adds queue entries that are older than a crash explains.
+    AddsOldEntries,
     /// Whatever is wrong with the finding's queue may be history, which only its file would show.
     HidesHistory,
     /// The plan with this note deletes intact messages to free a full disk.

@@ -2,21 +2,26 @@
 
 use crate::model::edit::Edit;
 use crate::model::effect::Cure;
+use crate::model::finding::FindingRole;
 use crate::model::result::plan::Plan;
 use crate::model::result::problem::CauseKind;
 use crate::model::{Finding, Outcome};
 use crate::store::StorePath;
 
-/// Returns true if `finding` only asks the operator to look into a file that `edits` have changed.
+/// Returns true if `finding` only asks the operator to look into a file that `edits` have changed,
+/// or into queue entries that they make the startup add.
 pub(super) fn is_intended<'e>(finding: &Finding, edits: impl Iterator<Item = &'e Edit>) -> bool {
     let Some(place) = (finding.place.as_ref()).filter(|it| !it.file.as_str().is_empty()) else {
         return false;
     };
     let mut edited = edits.filter_map(Edit::path);
-    let overlaps = |path: &StorePath| {
-        place.file == *path || place.file.below(path).is_some() || path.below(&place.file).is_some()
+    let explains = |path: &StorePath| {
+        finding.is(FindingRole::AddsOldEntries)
+            || place.file == *path
+            || place.file.below(path).is_some()
+            || path.below(&place.file).is_some()
     };
-    finding.has_cure(Cure::Precaution) && edited.any(overlaps)
+    finding.has_cure(Cure::Precaution) && edited.any(explains)
 }
 
 /// Removes from the analysis of a repaired store the problems that only describe its `edits`.

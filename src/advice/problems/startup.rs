@@ -191,8 +191,9 @@ impl<'s> StartupProblems<'s> {
         let first_unserved = place.as_ref().map(|place| {
             facts! { log = &place.file, offset = offset_for_text(self.outcome, place) }
         });
+        let restart = self.take_restart_of(&name);
         let index = self
-            .cause_of_unserved(fate, &name, share)
+            .cause_of_unserved(fate, &name, share, restart.is_some())
             .unwrap_or_else(|| {
                 let mut facts = facts! { queue = Fact::queue(&name) };
                 facts.extend(
@@ -212,12 +213,34 @@ impl<'s> StartupProblems<'s> {
             return;
         };
         problem.as_it_is.get_or_insert_default().add(&share.cost);
+        if let Some(mut restart) = restart {
+            problem.remedies.append(&mut restart.remedies);
+            problem.absorb(restart);
+        }
         if problem.cause.first_unserved.is_empty() {
             problem.cause.first_unserved = first_unserved.unwrap_or_default();
         }
     }
 
-    fn cause_of_unserved(&self, fate: LossFate, name: &str, share: &Share) -> Option<usize> {
+    /// Removes the problem that says only that a queue restarts at offset 0. If the queue also has
+    /// unserved messages, both follow from its lost files.
+    fn take_restart_of(&mut self, queue: &str) -> Option<Problem> {
+        let is_restart = |problem: &Problem| {
+            let first = problem.findings.first();
+            problem.cause.kind == CauseKind::Finding && first.is_some_and(|it| restarts(it, queue))
+        };
+        let index = self.problems.iter().position(is_restart)?;
+        Some(self.problems.remove(index))
+    }
+
+    /// A queue that `lacks_files` needs no cause that another queue has.
+    fn cause_of_unserved(
+        &self,
+        fate: LossFate,
+        name: &str,
+        share: &Share,
+        lacks_files: bool,
+    ) -> Option<usize> {
         let problems = || self.problems.iter().enumerate();
         if fate == LossFate::Undelivered {
             let skips = |it: &Problem| it.finding_with_role(FindingRole::SkipsTimers).is_some();
@@ -265,8 +288,15 @@ impl<'s> StartupProblems<'s> {
             .or_else(|| damage_up_to(share.offsets.start))
             .or_else(|| by_finding(&|it| it.is(FindingRole::UnknownToMetadata)))
             .or_else(|| damage_up_to(i64::MAX))
-            .or_else(|| by_finding(&|_| true))
+            .or_else(|| {
+                problems().position(|(_, it)| it.findings.iter().any(|it| restarts(it, name)))
+            })
+            .or_else(|| by_finding(&|_| !lacks_files))
     }
+}
+
+fn restarts(finding: &Finding, queue: &str) -> bool {
+    finding.is(FindingRole::RestartsQueues) && finding.scopes.contains(&Scope::queue(queue))
 }
 
 /// Returns what the operator must do by hand about a finding that remains.

@@ -448,7 +448,7 @@ findings! {
         pub(crate) HAZARD_MISPLACED = "hazard-misplaced" as FollowsLoss,
         pub(crate) HAZARD_OFFSET_AGAIN = "hazard-offset-again" as FollowsLoss,
         pub(crate) UNIT_SHIFTED = "unit-shifted",
-        pub(crate) PLAN_QUEUES_RESTART = "plan-queues-restart",
+        pub(crate) PLAN_QUEUES_RESTART = "plan-queues-restart" as RestartsQueues,
     }
     [Past, ShiftedOffsets, Measured, Nothing] {
         pub(crate) OFFSETS_REUSED = "offsets-reused",
@@ -464,7 +464,7 @@ findings! {
         pub(crate) POSITIONS_DELAYED_TWICE = "positions-delayed-twice",
         pub(crate) POSITIONS_BACKUP = "positions-backup",
         pub(crate) POSITIONS_BACKUP_UNCOUNTED = "positions-backup-uncounted",
-        pub(crate) POSITIONS_DISPATCH_STOOD_STILL = "positions-dispatch-stood-still",
+        pub(crate) POSITIONS_DISPATCH_STOOD_STILL = "positions-dispatch-stood-still" as AddsOldEntries,
         pub(crate) HAZARD_DELIVERED_AGAIN = "hazard-delivered-again",
     }
     [AsMaster, Redelivery, Guessed, Restore] {
@@ -522,7 +522,7 @@ findings! {
         pub(crate) POSITIONS_OLD_GOES = "positions-old-goes",
     }
     [AsMaster, Nothing, Measured, Precaution] {
-        pub(crate) QUEUE_REBUILT = "queue-rebuilt",
+        pub(crate) QUEUE_REBUILT = "queue-rebuilt" as AddsOldEntries,
     }
 
     // Files are missing from the input, or cannot be read. Only a limiting warning withholds the

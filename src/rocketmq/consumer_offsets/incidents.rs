@@ -613,6 +613,9 @@ fn report_offsets_above_maximum(
             group = Fact::group(row.group.as_str()),
             topic = Fact::topic(row.topic.as_str()),
             queueId = row.queue_id,
+            queue = queue_label(row),
+            queues = 1,
+            position = row.consumer_offset?,
             end = end,
         };
         if !config.resets_on_server {
