@@ -201,7 +201,7 @@ impl<'c> Canvas<'c> {
         let taken = marker.map(|(offset, label)| label_extent(&offsets, *offset, label));
         let samples = self.sampled_times();
         let (ticks, known) = match self.options.records {
-            None if !samples.is_empty() => (samples.iter().map(|it| it.0).collect(), &samples[..]),
+            None if !samples.is_empty() => (self.ticks_around(&samples), &samples[..]),
             records => {
                 let times = records.map_or(&[][..], |window| &window.times);
                 (self.tracks.request.ticks.clone(), times)
@@ -258,6 +258,20 @@ impl<'c> Canvas<'c> {
         self.add([group("axis", elements)]);
         self.tracks.top = self.y;
         self.y += 4.0;
+    }
+
+    /// Returns the offsets of `samples`, and the regular ticks where recovery has noted no time.
+    fn ticks_around(&self, samples: &[(i64, i64)]) -> Vec<i64> {
+        let scale = &self.tracks.scale;
+        let sampled = samples.iter().map(|(offset, _)| *offset);
+        let is_free = |tick: &i64| {
+            let mut distances = sampled.clone().map(|it| scale.x(it) - scale.x(*tick));
+            distances.all(|distance| distance.abs() >= TICK_SPACING)
+        };
+        let regular = self.tracks.request.ticks.iter().copied().filter(is_free);
+        let mut ticks: Vec<_> = regular.chain(sampled.clone()).collect();
+        ticks.order();
+        ticks
     }
 
     /// Returns some of the times that recovery has noted, for the axis of a summary whose records

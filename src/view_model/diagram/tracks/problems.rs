@@ -95,7 +95,8 @@ pub(super) fn draw_on_members(canvas: &mut Canvas<'_>, row: &DiagramRow<'_>, tra
         let offset = site.offset_in(name)?;
         let (from, to) = axis::extent(&input, name);
         let scale = Scale::new(from, to, track.scale.width);
-        Some(RowGeometry { scale, ..*track }.x(offset))
+        // The pin stands before the damage, which it would otherwise cover.
+        Some(RowGeometry { scale, ..*track }.x(offset) - RADIUS - 1.0)
     };
     let otherwise = row.single_member().map(|_| track.left);
     draw_on_row(canvas, track, |site| {
