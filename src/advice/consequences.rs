@@ -255,16 +255,7 @@ impl Diagnosis {
     /// Returns true if a problem makes consumers receive messages again, and the files do not show
     /// how many.
     pub(crate) fn has_uncounted_redeliveries(&self) -> bool {
-        self.problems.iter().any(|problem| {
-            let is_repeated = |finding: &Finding| {
-                finding.is_serious() && finding.harm() == Some(Harm::Redelivery)
-            };
-            let counted = problem
-                .as_it_is
-                .as_ref()
-                .map_or(0, |cost| cost.of(Harm::Redelivery));
-            problem.is_cause() && counted == 0 && problem.findings.iter().any(is_repeated)
-        })
+        self.problems.iter().any(repeats_uncounted)
     }
 
     fn harms_as_it_is(&self, problems: &[&Problem], cost: Option<&Cost>) -> Harms {
@@ -309,6 +300,18 @@ impl Diagnosis {
         }
         harms
     }
+}
+
+/// See [`Diagnosis::has_uncounted_redeliveries`]. The count of a group without committed offsets
+/// covers only what the broker itself repeats.
+pub(crate) fn repeats_uncounted(problem: &Problem) -> bool {
+    let counted = (problem.as_it_is.as_ref()).map_or(0, |cost| cost.of(Harm::Redelivery));
+    let is_uncounted = |finding: &Finding| {
+        finding.is_serious()
+            && finding.harm() == Some(Harm::Redelivery)
+            && (counted == 0 || finding.is(FindingRole::LacksCommittedOffsets))
+    };
+    problem.is_cause() && problem.findings.iter().any(is_uncounted)
 }
 
 /// Returns what is left of a finding's harm once the operator has done what it says.

@@ -43,7 +43,7 @@ mod unseen_loss;
 
 pub use crate::model::result::problem::Problem;
 pub(crate) use all_clear::{AllClear, Objection};
-pub(crate) use consequences::Consequence;
+pub(crate) use consequences::{Consequence, repeats_uncounted};
 pub use diagnosis::Diagnosis;
 pub(crate) use grounds::action_for;
 pub(crate) use guard::concerns_log_entries;

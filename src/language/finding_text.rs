@@ -47,8 +47,12 @@ kinds! {
     WaitHeadline = "summary.wait",
     /// The summary's headline if the advice is to start it.
     StartHeadline = "summary.start",
-    /// What the summary's headline adds to a count of lost messages.
+    /// What the summary's headline adds about an earlier startup.
     AlsoHeadline = "summary.also",
+    /// A harm that no count of lost messages includes, as a clause with "would".
+    HarmClause = "harm-clause",
+    /// That harm in a few words, for a table of costs and a report's title.
+    HarmLabel = "harm-label",
     /// The cost in a table, if no simulation counts it.
     CostLabel = "cost-label",
     /// What the operator should do: one order, and its reason.

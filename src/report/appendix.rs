@@ -8,7 +8,7 @@ use super::{ReportContext, consequences};
 use crate::collections::{Order, SortedMap};
 use crate::evidence::inputs;
 use crate::facts;
-use crate::language::{FindingText, Language, Sentence, keys, numbers};
+use crate::language::{Language, Sentence, keys, numbers};
 use crate::model::replay::rule::{Phase, StepKind};
 use crate::model::replay::trace::{Mark, StoreSnapshotPoint};
 use crate::model::result::outcome::{EndKind, Fate, FileFate, SettingSource};
@@ -101,11 +101,7 @@ fn finding_row(group: &[&Finding], language: Language) -> Option<[Sentence; 3]> 
     let first = group
         .iter()
         .min_by_key(|finding| finding.id == ids::NOT_LISTED)?;
-    // The details of a finding say what to do, which does not apply to ordinary history.
-    let mut text = match first.history {
-        true => language.brief_finding(&[FindingText::Full], first),
-        false => language.finding(first),
-    };
+    let mut text = consequences::describe_finding(first, language);
     if group.len() > 1 {
         let total = group
             .iter()

@@ -7,6 +7,8 @@ use crate::contents::consumer_offsets::GroupProgress;
 use crate::contents::loss_table::LostTopic;
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
+use crate::model::Finding;
+use crate::model::finding::FindingRole;
 use crate::model::result::basis::Basis;
 use crate::view_model::results::{consumer_offsets, losses, plans};
 use serde::{Deserialize, Serialize};
@@ -82,18 +84,17 @@ fn write_affected_consumers(report: &ReportContext<'_>, document: &mut Document)
     };
     let language = report.language;
     let (incidents, _) = consumer_offsets::incidents(offsets, language);
-    let incident_sentences: Vec<Sentence> = incidents
+    let firsts = incidents
         .iter()
-        .filter_map(|incident| incident.findings.first())
-        .map(|finding| language.finding(finding))
-        .collect();
+        .filter_map(|it| it.findings.first().copied());
+    let (unrelated, related): (Vec<_>, Vec<_>) = firsts.partition(|it| is_unrelated(it));
     let rows: Vec<_> = offsets
         .groups
         .iter()
         .filter(|group| group.next.again.is_some() || group.next.skipped.is_some())
         .map(|group| affected_group_row(group, language))
         .collect();
-    let is_unaffected = incident_sentences.is_empty() && rows.is_empty();
+    let is_unaffected = incidents.is_empty() && rows.is_empty();
     // The groups of absent files are not known, nor those of partitions that are not served.
     let lacks_groups =
         offsets.groups.is_empty() && report.outcome.losses.is_some_and(|it| it.consumed > 0);
@@ -106,13 +107,46 @@ fn write_affected_consumers(report: &ReportContext<'_>, document: &mut Document)
         let key = no_affected_consumers_key(report, &offsets.groups);
         document.add_translated_paragraph(key, &facts! {});
     }
-    document.list(incident_sentences);
+    let describe = |finding| describe_finding(finding, language);
+    document.list(related.into_iter().map(describe));
+    if !unrelated.is_empty() {
+        document.add_translated_paragraph(keys::REPORT_CONCERNED_UNRELATED, &facts! {});
+        document.list(unrelated.into_iter().map(describe));
+    }
     let columns = [
         ColumnKey::Text(keys::REPORT_GROUP),
         ColumnKey::Text(keys::REPORT_QUEUE),
         ColumnKey::Text(keys::REPORT_EFFECT),
     ];
     document.table(columns, rows, MAX_ROWS);
+}
+
+/// Returns true if a running broker would have the finding too, so that it gets no step.
+fn is_unrelated(finding: &Finding) -> bool {
+    finding.history || finding.is(FindingRole::Workload)
+}
+
+/// Describes a finding. Its details say what to do, so an unrelated one is shown without them.
+pub(super) fn describe_finding(finding: &Finding, language: Language) -> Sentence {
+    if is_unrelated(finding) {
+        language.brief_finding(&[], finding)
+    } else {
+        language.finding(finding)
+    }
+}
+
+/// Names the harms to consumers that the appendix lists, although the stop has not caused them.
+pub(super) fn unrelated_harms(report: &ReportContext<'_>) -> Option<Sentence> {
+    let language = report.language;
+    let offsets = report.evidence.positions.as_ref()?;
+    let (incidents, _) = consumer_offsets::incidents(offsets, language);
+    let titles: Vec<_> = incidents
+        .iter()
+        .filter(|it| it.findings.first().is_some_and(|first| first.history))
+        .map(|incident| incident.title)
+        .collect();
+    let facts = facts! { names = titles.join(language.text(keys::REPORT_TITLE_AND)) };
+    (!titles.is_empty()).then(|| language.sentence(keys::REPORT_UNRELATED, &facts))
 }
 
 /// Returns the key of the text that says why no consumer is listed as affected.

@@ -2,7 +2,7 @@
 
 use super::document::{Block, ColumnKey, Document, count_cell, join_sentences};
 use super::picture::{figure_tracks, result_diagram};
-use super::{ReportContext, ReportOptions};
+use super::{ReportContext, ReportOptions, consequences};
 use crate::collections::Order;
 use crate::contents::loss_table::LostTopic;
 use crate::facts;
@@ -38,9 +38,14 @@ pub(super) fn write_first_page(
     document.blocks.extend(notice.map(Block::Notice));
     document.push(Block::Metadata(metadata_lines(report)));
     let incident = &report.incident;
+    // Without a problem, the conclusion rests on this.
+    let (basis, footnote) = match what_was_checked(report) {
+        checked if summary.causes.is_empty() => (checked, Sentence::default()),
+        checked => (Sentence::default(), checked),
+    };
     let opening = [
         &incident.cause,
-        &what_was_checked(report),
+        &basis,
         &incident.harm,
         &incident.remedy,
         &incident.assumptions,
@@ -64,7 +69,8 @@ pub(super) fn write_first_page(
             figure.caption.clone(),
         ));
     }
-    let warnings = warnings(report);
+    let mut warnings = warnings(report);
+    warnings.extend(consequences::unrelated_harms(report));
     if !warnings.is_empty() {
         document.heading(keys::GROUPS_WARNINGS);
         document.list(warnings);
@@ -74,7 +80,7 @@ pub(super) fn write_first_page(
         .into_iter()
         .chain(outcome.shows_crash().then_some(keys::REPORT_COPIED));
     let notes = notes.map(|key| report.sentence(key, &facts! {}));
-    let notes = notes.chain([redaction_notice(report.options)]);
+    let notes = notes.chain([footnote, redaction_notice(report.options)]);
     document.push(Block::SmallPrint(join_sentences(notes)));
 }
 
@@ -102,14 +108,14 @@ pub(super) fn write_problems(summary: &Summary, document: &mut Document) {
     document.table(columns, rows.chain(others), usize::MAX);
 }
 
-/// Says on what a report without problems rests, if the broker trusts a part of the log.
+/// Says that storescope has read the part of the log that the broker trusts, if the log is intact.
 pub(super) fn what_was_checked(report: &ReportContext<'_>) -> Sentence {
     let check = report.evidence.checked.as_ref();
     let is_intact = check.is_some_and(|it| {
         it.unread.is_none() && !it.findings.iter().any(Finding::is_about_log_damage)
     });
     let skips = report.outcome.ledger.unread.bytes > 0;
-    match is_intact && skips && report.summary.causes.is_empty() {
+    match is_intact && skips && report.summary.action != AdvisedAction::Unknown {
         true => report.sentence(keys::REPORT_CHECKED, &facts! {}),
         false => Sentence::default(),
     }
@@ -124,7 +130,20 @@ fn last_write(report: &ReportContext<'_>) -> Option<i64> {
     let repaired = report.repaired.map(|repaired| &repaired.outcome);
     let outcomes = [report.outcome].into_iter().chain(repaired);
     let sampled = outcomes.filter_map(|outcome| startup_time::last_known_write(outcome, &basis));
-    sampled.max().max(lost.filter(|time| *time > 0))
+    let known = sampled.max().max(lost.filter(|time| *time > 0));
+    known.max(last_served_write(report))
+}
+
+/// Returns the time of the newest message that applications can read after startup. Kafka reads
+/// none after a clean shutdown. A time after the startup is that of a producer's wrong clock.
+fn last_served_write(report: &ReportContext<'_>) -> Option<i64> {
+    let queues = report.evidence.positions.as_ref()?.topics.iter();
+    let startup = report.evidence.asked.at.unwrap_or(i64::MAX);
+    queues
+        .filter(|queue| !report.outcome.shows_crash() && !is_internal_topic(&queue.topic))
+        .filter_map(|queue| queue.last_update)
+        .filter(|time| (1..=startup).contains(time))
+        .max()
 }
 
 /// Returns when the first and the last of the lost messages were stored.
@@ -137,7 +156,8 @@ fn storage_span(topics: &[LostTopic]) -> Option<(i64, i64)> {
 pub(super) fn title(report: &ReportContext<'_>) -> String {
     let (outcome, summary) = (report.outcome, &report.summary);
     let losses = outcome.losses.unwrap_or_default();
-    let intact = losses.intact_lost_user_messages().min(summary.lost);
+    let intact = losses.intact_lost_user_messages();
+    let intact = intact.max(report.incident.saved_messages).min(summary.lost);
     let destroyed = summary.lost.saturating_sub(intact);
     let cost = match (outcome.end.kind, destroyed, intact) {
         (EndKind::Unreadable, ..) => keys::REPORT_COST_UNKNOWN,
@@ -159,7 +179,14 @@ pub(super) fn title(report: &ReportContext<'_>) -> String {
     let harm = report.incident.worst_harm.clone().unwrap_or_default();
     let mut facts = amount(destroyed, summary.is_lower_bound, report.language);
     facts.extend(facts! { destroyed = destroyed, intact = intact, harm = harm });
-    let cost = report.sentence(cost, &facts);
+    let uncounted = report.incident.uncounted_harms.iter().cloned();
+    let costs: Vec<_> = match cost {
+        keys::REPORT_COST_ATTENTION if uncounted.len() > 0 => uncounted.collect(),
+        _ => [report.sentence(cost, &facts).to_string()]
+            .into_iter()
+            .chain(uncounted)
+            .collect(),
+    };
     let day = last_write(report).map(|time| report.language.day(time, true));
     let key = match outcome.shows_crash() {
         true => keys::REPORT_TITLE_CRASH,
@@ -168,7 +195,7 @@ pub(super) fn title(report: &ReportContext<'_>) -> String {
     let facts = facts! {
         family = &outcome.broker.family,
         day = day.unwrap_or_default(),
-        cost = cost.to_string(),
+        cost = costs.join(report.translate(keys::REPORT_TITLE_AND)),
     };
     report.language.plain(key, &facts)
 }

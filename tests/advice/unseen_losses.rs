@@ -37,6 +37,9 @@ fn groups_without_offsets_get_a_step_if_there_is_no_copy() {
     assert_says(
         &Scratch::unpack("advice/history/rocketmq-empty-offsets-headline")
             .with("--at 2026-11-08T09:00Z"),
-        &["could also skip their backlog", "CONSUME_FROM_FIRST_OFFSET"],
+        &[
+            "6 groups would repeat or skip their messages",
+            "CONSUME_FROM_FIRST_OFFSET",
+        ],
     );
 }

@@ -5,7 +5,7 @@ use crate::support::incidents::{incident, operation, site};
 use crate::support::scratch::Scratch;
 use std::fs;
 
-fn first_page(store: &Scratch) -> String {
+pub fn first_page(store: &Scratch) -> String {
     let report = written(store, "report", "report.md");
     report.split("# Appendix").next().unwrap().to_owned()
 }
@@ -168,6 +168,6 @@ fn files_that_must_be_deleted_are_one_cause_and_need_no_restore() {
 #[test]
 fn a_warning_says_if_its_count_does_not_hold_after_the_repair() {
     let text = first_page(&operation("rocketmq-nine-topics-lost", ""));
-    let warning = "- Without the repair: 58 timed messages will be delivered twice.";
+    let warning = "- If you start now: 58 timed messages will be delivered twice.";
     assert!(text.contains(warning), "{text}");
 }

@@ -1,6 +1,8 @@
 //! Reports, their redaction, and repair scripts.
 
 #[cfg(unix)]
+mod causes;
+#[cfg(unix)]
 mod costs;
 pub mod document;
 mod exports;

@@ -99,6 +99,7 @@ pub(super) fn describe_consequences(context: &SummaryContext<'_>, problem: &Prob
             && !finding.is_item()
             && !repeats_cause(finding)
             && !problem.is_counted_by_fault(finding)
+            && !finding.is(FindingRole::RestartsQueues)
             && !is_of_brokers_own_group(finding)
     });
     let mut seen = SortedSet::new();
@@ -154,7 +155,10 @@ fn is_of_brokers_own_group(finding: &Finding) -> bool {
 
 /// Returns the finding whose text words the cause. The findings about one file can say the same in
 /// more or less detail, and a statement says it best. A consequence is never the cause.
-fn own_finding<'p>(context: &SummaryContext<'_>, problem: &'p Problem) -> Option<&'p Finding> {
+pub(super) fn own_finding<'p>(
+    context: &SummaryContext<'_>,
+    problem: &'p Problem,
+) -> Option<&'p Finding> {
     let mut findings = problem
         .findings
         .iter()

@@ -1,7 +1,7 @@
 //! Says in a few words what problems cost as it is, and after the steps.
 
-use super::SummaryContext;
-use crate::advice::{AdvisedStep, Consequence, Problem};
+use super::{SummaryContext, uncounted};
+use crate::advice::{AdvisedStep, Consequence, Problem, repeats_uncounted};
 use crate::facts;
 use crate::language::{FindingText, Language, keys};
 use crate::model::harm::Harm;
@@ -48,7 +48,7 @@ impl CostLabels {
 }
 
 pub(super) fn cost_labels(context: &SummaryContext<'_>, problems: &[&Problem]) -> CostLabels {
-    let consequences = context.diagnosis.consequences(problems);
+    let mut consequences = context.diagnosis.consequences(problems);
     let is_serious = consequences.iter().any(Consequence::is_serious);
     let is_counted = problems.iter().any(|it| it.lost_as_it_is() > Some(0));
     let findings = problems.iter().flat_map(|problem| &problem.findings);
@@ -62,7 +62,10 @@ pub(super) fn cost_labels(context: &SummaryContext<'_>, problems: &[&Problem]) -
     let mut remedies = problems.iter().flat_map(|problem| &problem.remedies);
     let is_prevented =
         remedies.any(Remedy::applies_plan) && leaves_only_side_effects(&consequences);
-    let mut labels = labels(context, consequences, tone);
+    let own = own_labels(context, problems, &mut consequences);
+    let repeats_more = problems.iter().any(|problem| repeats_uncounted(problem));
+    let mut labels = labels(context, consequences, repeats_more, tone);
+    labels.as_it_is.splice(..0, own);
     if is_prevented {
         (labels.after_steps).insert(0, context.text(keys::HARM_AVOIDED).to_string());
     }
@@ -74,6 +77,21 @@ pub(super) fn cost_labels(context: &SummaryContext<'_>, problems: &[&Problem]) -
         }
     }
     labels
+}
+
+/// Returns the findings' own words for the harms that have no count, and removes those harms from
+/// the cost as it is.
+fn own_labels(
+    context: &SummaryContext<'_>,
+    problems: &[&Problem],
+    [now, _]: &mut [Consequence; 2],
+) -> Vec<String> {
+    let Consequence::Harms { harms, .. } = now else {
+        return Vec::new();
+    };
+    let own = uncounted::of_problems(context, FindingText::HarmLabel, problems.iter().copied());
+    harms.retain(|harm, amount| amount.is_some() || own.iter().all(|(other, _)| other != harm));
+    own.into_iter().map(|(_, label)| label).collect()
 }
 
 /// Returns true if the cost after the steps alone would not say what becomes of a serious harm.
@@ -104,12 +122,19 @@ pub(super) fn other_costs(context: &SummaryContext<'_>) -> Option<CostLabels> {
     Some(labels(
         context,
         context.diagnosis.other_consequences()?,
+        false,
         Tone::Plain,
     ))
 }
 
-fn labels(context: &SummaryContext<'_>, consequences: [Consequence; 2], tone: Tone) -> CostLabels {
-    let [as_it_is, after_steps] = consequences.map(|consequence| describe(context, consequence));
+/// `repeats_more` is true if there are more duplicates than the `consequences` count.
+fn labels(
+    context: &SummaryContext<'_>,
+    consequences: [Consequence; 2],
+    repeats_more: bool,
+    tone: Tone,
+) -> CostLabels {
+    let [as_it_is, after_steps] = consequences.map(|it| describe(context, it, repeats_more));
     CostLabels {
         as_it_is,
         after_steps,
@@ -117,16 +142,25 @@ fn labels(context: &SummaryContext<'_>, consequences: [Consequence; 2], tone: To
     }
 }
 
-fn describe(context: &SummaryContext<'_>, consequence: Consequence) -> Vec<String> {
+fn describe(
+    context: &SummaryContext<'_>,
+    consequence: Consequence,
+    repeats_more: bool,
+) -> Vec<String> {
     let analyses_again = (context.diagnosis.steps().iter()).any(AdvisedStep::analyses_again);
     let key = match consequence {
         Consequence::Harms {
             harms,
             is_lower_bound,
         } => {
+            let may_be_more = |harm| match harm {
+                Harm::LostMessages => is_lower_bound,
+                Harm::Redelivery => repeats_more,
+                _ => false,
+            };
             let harms = harms.into_iter().take(MAX_HARMS);
             return harms
-                .map(|(harm, amount)| describe_harm(context, harm, amount, is_lower_bound))
+                .map(|(harm, amount)| describe_harm(context, harm, amount, may_be_more(harm)))
                 .collect();
         }
         Consequence::TornBytes(bytes) => {
@@ -165,9 +199,10 @@ fn describe_harm(
     amount: Option<u64>,
     is_lower_bound: bool,
 ) -> String {
-    let facts = amount.map(|n| context.amount(n, is_lower_bound && harm == Harm::LostMessages));
+    let facts = amount.map(|n| context.amount(n, is_lower_bound));
     let key = match (harm, amount) {
         (Harm::LostMessages | Harm::LostRecords, None) => keys::HARM_MAY_LOSE,
+        (Harm::Redelivery, Some(_)) if is_lower_bound => keys::HARM_REDELIVERED_AT_LEAST,
         (Harm::Hang, _) if context.outcome.end.kind != EndKind::Hangs => keys::HARM_STALLS,
         _ => text_key(harm),
     };

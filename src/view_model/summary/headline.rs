@@ -1,12 +1,10 @@
 //! Words the first line of a summary, and gives it a colour.
 
-use super::{SummaryContext, join_sentences};
+use super::{SummaryContext, uncounted};
 use crate::advice::{AdvisedStep, AllClear, Headline, Ledger, Objection, RepairEffect, WaitReason};
-use crate::collections::{Order, SortedSet};
 use crate::facts;
 use crate::language::{FindingText, Sentence, keys};
 use crate::model::Finding;
-use crate::model::finding::FindingRole;
 use crate::model::harm::Harm;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::losses::LossCount;
@@ -223,35 +221,24 @@ pub(super) fn is_only_unsimulated(context: &SummaryContext<'_>) -> bool {
         && causes.all(|cause| cause.findings.iter().any(|finding| finding.limits))
 }
 
-/// Names the harms that no count of lost messages includes, if their findings are `wanted`.
-fn further_harms(context: &SummaryContext<'_>, wanted: fn(&Finding) -> bool) -> Sentence {
-    let problems = context.diagnosis.problems().iter();
-    let problems = problems.filter(|it| it.is_cause());
-    let mut findings = Vec::from_iter(problems.flat_map(|problem| &problem.findings));
-    // The causes have the counts from before the repair.
-    findings.order_by_key(|finding| finding.is_after_repair());
-    let mut kinds = SortedSet::new();
-    let firsts = findings
-        .into_iter()
-        .filter(|finding| wanted(finding) && kinds.insert(&finding.id));
-    let texts = firsts.filter_map(|it| context.finding_text(FindingText::AlsoHeadline, it));
-    join_sentences(texts).unwrap_or_default()
-}
-
 /// Says what an earlier startup has lost, beside a headline that is about something else.
 pub(super) fn earlier_loss(context: &SummaryContext<'_>) -> Sentence {
-    match context.diagnosis.headline() {
-        Headline::StartAfterTruncation | Headline::CopyNow(_) => Sentence::default(),
-        _ => further_harms(context, |finding| {
-            finding.is(FindingRole::EarlierTruncation)
-        }),
+    let diagnosis = context.diagnosis;
+    if let Headline::StartAfterTruncation | Headline::CopyNow(_) = diagnosis.headline() {
+        return Sentence::default();
     }
+    let causes = diagnosis.problems().iter().filter(|it| it.is_cause());
+    causes
+        .flat_map(|problem| &problem.findings)
+        .find_map(|finding| context.finding_text(FindingText::AlsoHeadline, finding))
+        .unwrap_or_default()
 }
 
+/// Names the harms that no count of lost messages includes.
 fn further_harm(context: &SummaryContext<'_>) -> Sentence {
-    further_harms(context, |finding| {
-        !finding.is(FindingRole::EarlierTruncation)
-    })
+    let clauses = uncounted::of_causes(context, FindingText::HarmClause).into_iter();
+    let harms = context.join_clauses(clauses.map(|(_, clause)| clause).collect());
+    context.sentence(keys::SUMMARY_FURTHER_HARMS, &facts! { harms = harms })
 }
 
 fn all_clear_headline(context: &SummaryContext<'_>, _proof: &AllClear) -> (Tone, Sentence) {

@@ -4,8 +4,9 @@
 use super::cause::describe_cause;
 use super::headline::earlier_loss;
 use super::steps::describe_steps;
-use super::{Diagnosed, Invocation, SummaryContext, basis};
+use super::{Diagnosed, Invocation, SummaryContext, basis, uncounted};
 use crate::advice::{AdvisedStep, Consequence, Headline, Objection, Problem, StepKind};
+use crate::collections::Order;
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
 use crate::model::finding::FindingRole;
@@ -24,7 +25,11 @@ pub(crate) struct Incident {
     pub assumptions: Sentence,
     /// The worst harms as a clause, for a title.
     pub worst_harm: Option<String>,
+    /// The harms that no count of lost messages includes, each in a few words.
+    pub uncounted_harms: Vec<String>,
     pub has_several_harms: bool,
+    /// The messages that the steps save. A repair can restore a damaged one.
+    pub saved_messages: u64,
     /// True if the main problem is what an earlier startup has lost.
     pub has_earlier_loss: bool,
     /// True if the broker may start, has no problem and does no harm.
@@ -41,7 +46,12 @@ impl Diagnosed<'_> {
             harm: harm(context, &harms).then(earlier_loss_beside_cause(context)),
             remedy: remedy(context),
             assumptions: basis::assumptions(context),
+            uncounted_harms: uncounted::of_causes(context, FindingText::HarmLabel)
+                .into_iter()
+                .map(|(_, label)| label)
+                .collect(),
             has_several_harms: harms.len() > 1,
+            saved_messages: self.diagnosis.saved_messages(),
             has_earlier_loss: opens_with_earlier_loss(context),
             loses_nothing: harms.is_empty()
                 && self.diagnosis.action() == AdvisedAction::Start
@@ -163,8 +173,12 @@ fn harm_clauses(context: &SummaryContext<'_>) -> Vec<(Harm, String)> {
     if lost > 0 && (outcome.end.kind == EndKind::Started || outcome.truncates_before_failing()) {
         harms.insert(Harm::LostMessages, Some(lost));
     }
+    let mut own = uncounted::of_causes(context, FindingText::HarmClause);
+    own.retain(|_| outcome.end.kind == EndKind::Started);
+    harms.retain(|harm, amount| amount.is_some() || own.iter().all(|(other, _)| other != harm));
     let describe = |(harm, amount)| Some((harm, harm_clause(context, harm, amount)?));
-    let mut clauses: Vec<_> = harms.into_iter().filter_map(describe).collect();
+    let mut clauses: Vec<_> = harms.into_iter().filter_map(describe).chain(own).collect();
+    clauses.order_by_key(|(harm, _)| *harm);
     clauses.dedup_by(|(_, next), (_, last)| next == last);
     clauses
 }
@@ -192,6 +206,7 @@ fn harm_key(context: &SummaryContext<'_>, harm: Harm, is_counted: bool) -> Optio
         Harm::Hang if end.kind == EndKind::Hangs => keys::WOULD_NEVER_START,
         Harm::Hang => keys::WOULD_STALL,
         Harm::Unserved => keys::WOULD_NOT_SERVE,
+        Harm::LostMessages if is_counted && context.losses.readable == 0 => keys::WOULD_STAY_LOST,
         Harm::LostMessages if is_counted => keys::WOULD_LOSE,
         Harm::LostMessages if expires_unread() => keys::WOULD_EXPIRE_UNREAD,
         Harm::LostMessages | Harm::LostRecords => keys::WOULD_RISK_LOSS,
@@ -304,11 +319,10 @@ fn repair(context: &SummaryContext<'_>) -> Sentence {
     facts.extend((saved > 0).then(|| ("saved".into(), saved.into())));
     let is_manual =
         |remedy: &Remedy| remedy.finding().is_some() || matches!(remedy, Remedy::Settings { .. });
-    if diagnosis
-        .steps()
-        .iter()
-        .any(|step| applies(step, is_manual))
-    {
+    let is_by_hand = |step: &AdvisedStep| {
+        applies(step, is_manual) || matches!(step.kind, StepKind::AfterStartup(_))
+    };
+    if diagnosis.steps().iter().any(is_by_hand) {
         facts.extend(facts! { more = context.language.text(keys::INCIDENT_OTHER_STEPS) });
     }
     let after = diagnosis.advised().map(|ledger| {

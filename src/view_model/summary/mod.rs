@@ -25,6 +25,7 @@ mod questions;
 mod sites;
 mod step;
 mod steps;
+mod uncounted;
 mod warnings;
 
 pub use answer::Choice;

@@ -1,7 +1,7 @@
 //! Lists the problems that the advice answers, each with its cost. Problems of one kind share an
 //! entry.
 
-use super::cause::{describe_cause, describe_consequences};
+use super::cause::{describe_cause, describe_consequences, own_finding};
 use super::cost_labels::{CostLabels, cost_labels, uncertain_costs};
 use super::names::{list_names, mentions, same_applies_to, subject_of};
 use super::sites::{is_retention, site_of};
@@ -236,8 +236,11 @@ fn describe_causes(context: &SummaryContext<'_>, problems: &[&Problem]) -> Sente
     }
     // These findings share a name, so the text lists their other files, or else counts them.
     let findings = problems.iter().flat_map(|problem| &problem.findings);
-    let alike = findings.filter(|it| it.id == first.id() && it.is_serious() && !it.is_item());
-    let alike = alike.filter(|it| !it.is_after_repair()).skip(1);
+    let id = own_finding(context, first).map_or(first.id(), |own| &own.id);
+    let alike = findings.filter(|it| it.id == id && it.is_serious() && !it.is_item());
+    let mut alike = alike.filter(|it| !it.is_after_repair());
+    let described = alike.next().map(|it| (&it.facts, &it.place));
+    let alike = alike.filter(|it| Some((&it.facts, &it.place)) != described);
     let own_file = first.places.first().map(|place| &place.file);
     let files = alike
         .clone()
@@ -331,11 +334,13 @@ fn losing_names(context: &SummaryContext<'_>, cost: &Cost, cause: &Sentence) -> 
                     numbers::grouped(long_of(**lost))
                 )
             });
-            join_names(
-                &named.collect::<Vec<_>>(),
-                losing.len().saturating_sub(MAX_NAMES),
-                language,
-            )
+            let names = join_names(&named.collect::<Vec<_>>(), 0, language);
+            // A count of the other names would stand beside a count of messages.
+            if losing.len() > MAX_NAMES {
+                language.plain(keys::COST_OTHER_NAMES, &facts! { names = names })
+            } else {
+                names
+            }
         }
     };
     facts! { names = names }

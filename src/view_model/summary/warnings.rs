@@ -54,7 +54,7 @@ pub(super) fn warnings(context: &SummaryContext<'_>, hazards: &[Finding]) -> Vec
             && recounted.contains(&finding.harm())
         {
             *short = context
-                .text(keys::SUMMARY_WITHOUT_REPAIR)
+                .text(keys::SUMMARY_IF_STARTED)
                 .then(std::mem::take(short));
         }
     }

@@ -1,0 +1,30 @@
+//! Words the harms that no count of lost messages includes, such as a missing partition.
+
+use super::SummaryContext;
+use crate::advice::Problem;
+use crate::collections::{Order, SortedSet};
+use crate::language::FindingText;
+use crate::model::harm::Harm;
+
+/// Returns the text `kind` for each such harm of `problems`.
+pub(super) fn of_problems<'p>(
+    context: &SummaryContext<'_>,
+    kind: FindingText,
+    problems: impl IntoIterator<Item = &'p Problem>,
+) -> Vec<(Harm, String)> {
+    let mut findings: Vec<_> = problems.into_iter().flat_map(|it| &it.findings).collect();
+    // The causes have the counts from before the repair.
+    findings.order_by_key(|finding| finding.is_after_repair());
+    let mut ids = SortedSet::new();
+    findings
+        .into_iter()
+        .filter(|finding| ids.insert(&finding.id))
+        .filter_map(|it| Some((it.harm()?, context.finding_text(kind, it)?.to_string())))
+        .collect()
+}
+
+/// Like [`of_problems`], for all causes.
+pub(super) fn of_causes(context: &SummaryContext<'_>, kind: FindingText) -> Vec<(Harm, String)> {
+    let problems = context.diagnosis.problems().iter();
+    of_problems(context, kind, problems.filter(|it| it.is_cause()))
+}

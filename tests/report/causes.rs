@@ -1,0 +1,149 @@
+//! A report has one row for each cause, names every harm in its title, and keeps the store's
+//! history apart from the incident.
+
+use super::costs::first_page;
+use super::opening::written;
+use crate::support::aged::aged;
+use crate::support::incidents::{json, overwrite};
+use crate::support::scratch::Scratch;
+use crate::support::steps::{screen, stated_losses};
+use crate::view_model::missing_values::missing_value;
+use std::fs;
+
+/// A healthy broker of 11 days. The group `g_tmp` was created again, and its retry queue with it.
+fn with_history() -> Scratch {
+    let mut store = Scratch::unpack("report/rocketmq-group-recreated");
+    let conf = store.store.join("opt/conf/broker.conf");
+    store.options.push(format!("--conf={}", conf.display()));
+    store.store.push("store");
+    store.with("--broker rocketmq-5.5.1 --at 1794547858768 --replicas 1")
+}
+
+fn after_power_cuts() -> Scratch {
+    Scratch::unpack("report/rocketmq-second-power-cut")
+        .with("--broker rocketmq-5.5.1 --at 2027-01-02T15:02:58Z")
+}
+
+fn zero_recent_page(store: &Scratch) {
+    let log = store.store.join("commitlog/00000000000004456448");
+    overwrite(&log, 24_576, &[0; 4096]);
+}
+
+fn empty_with_backup(store: &Scratch, name: &str) {
+    for suffix in ["", ".bak"] {
+        fs::write(store.store.join(format!("config/{name}{suffix}")), "").unwrap();
+    }
+}
+
+fn title(page: &str) -> &str {
+    page.lines().next().unwrap()
+}
+
+fn row_count(page: &str) -> usize {
+    (1..)
+        .take_while(|n| page.contains(&format!("\n| {n} |")))
+        .count()
+}
+
+#[test]
+fn a_truncation_does_not_revive_the_retries_of_a_deleted_group() {
+    let store = with_history();
+    zero_recent_page(&store);
+    assert_eq!(stated_losses(&store), [131, 11]);
+    let page = first_page(&store);
+    assert_eq!(row_count(&page), 1, "{page}");
+}
+
+#[test]
+fn a_queue_without_files_is_one_cause() {
+    for (queue, lost) in [("Timer/1", 64), ("Pay/1", 131)] {
+        let store = with_history();
+        // Only the recovery after a crash would rebuild the queue. Another then lacks one entry.
+        fs::remove_file(store.store.join("abort")).unwrap();
+        fs::remove_dir_all(store.store.join("consumequeue").join(queue)).unwrap();
+        let page = first_page(&store);
+        assert_eq!(row_count(&page), 2, "{page}");
+        assert!(page.contains(&format!("| {lost} lost, ")), "{page}");
+        assert!(
+            !page.contains("idle queue") && !page.contains("more problem"),
+            "{page}"
+        );
+    }
+}
+
+#[test]
+fn the_title_names_the_harms_that_have_no_count() {
+    let store = with_history();
+    empty_with_backup(&store, "topics.json");
+    let page = first_page(&store);
+    assert!(title(&page).ends_with("topics unavailable"), "{page}");
+    assert!(!page.contains("never be served"), "{page}");
+
+    let store = with_history();
+    zero_recent_page(&store);
+    empty_with_backup(&store, "consumerOffset.json");
+    let page = first_page(&store);
+    assert!(
+        title(&page).ends_with("120 more at risk; 7 groups without offsets"),
+        "{page}"
+    );
+    assert!(page.contains("| at least 178 duplicates |"), "{page}");
+    assert!(!page.contains("The same applies"), "{page}");
+}
+
+#[test]
+fn the_appendix_gives_no_order_about_what_an_all_clear_leaves_alone() {
+    let store = aged("rocketmq-abandoned-group", 0);
+    let report = written(&store, "report", "report.md");
+    let (page, appendix) = report.split_once("# Appendix").unwrap();
+    assert!(
+        page.contains("unrelated to this stop: Messages were deleted"),
+        "{page}"
+    );
+    assert!(appendix.contains("Retention deleted"), "{appendix}");
+    assert!(!appendix.contains("fileReservedTime="), "{appendix}");
+}
+
+#[test]
+fn the_brokers_own_group_is_no_consumer_under_its_alias_either() {
+    let store = after_power_cuts();
+    let page = first_page(&store);
+    assert!(page.contains("skipped 9 undecided transactions"), "{page}");
+    assert!(!page.contains("end of RMQ_SYS_TRANS_HALF_TOPIC"), "{page}");
+}
+
+#[test]
+fn a_clean_kafka_store_has_the_time_of_its_last_record() {
+    let store = Scratch::unpack("incidents/kafka-recreated-topic-clean-stop")
+        .with("--at 2026-12-27T00:00Z");
+    let page = first_page(&store);
+    assert!(title(&page).starts_with("# Kafka store of "), "{page}");
+    assert!(page.contains("Last write: 2026-12-"), "{page}");
+}
+
+#[test]
+fn a_repair_gets_no_step_against_its_own_effects() {
+    let store = after_power_cuts();
+    let text = screen(&store);
+    assert!(text.contains("moves checkpoint back"), "{text}");
+    for stray in [
+        "why dispatch stopped",
+        "no script deletes",
+        "exported transactions",
+    ] {
+        assert!(!text.contains(stray), "{stray}: {text}");
+    }
+    for problem in json(&store, "recover")["problems"].as_array().unwrap() {
+        assert_eq!(
+            missing_value(problem["sentence"].as_str().unwrap()),
+            None,
+            "{problem}"
+        );
+    }
+}
+
+#[test]
+fn the_axis_has_offsets_where_recovery_reads_no_message() {
+    let svg = written(&with_history(), "report", "picture.svg");
+    assert!(svg.matches("class=\"tick\"").count() >= 3, "{svg}");
+}
