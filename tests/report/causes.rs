@@ -143,6 +143,14 @@ fn a_repair_gets_no_step_against_its_own_effects() {
 }
 
 #[test]
+fn the_repaired_picture_names_fillers_beside_the_damage_that_remains() {
+    let store = with_history();
+    zero_recent_page(&store);
+    let svg = written(&store, "report", "picture.svg");
+    assert!(svg.contains(">fillers, and 484 B damaged<"), "{svg}");
+}
+
+#[test]
 fn the_axis_has_offsets_where_recovery_reads_no_message() {
     let svg = written(&with_history(), "report", "picture.svg");
     assert!(svg.matches("class=\"tick\"").count() >= 3, "{svg}");

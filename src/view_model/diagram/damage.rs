@@ -72,6 +72,17 @@ pub(in crate::view_model) fn name(input: &DiagramInput<'_>, range: &DamagedRange
     input.phrase(key, &facts! { bytes = bytes })
 }
 
+/// Like [`name`], with the fillers that adjoin the damage and have no room for a name of their own.
+pub(super) fn name_with_fillers(input: &DiagramInput<'_>, range: &DamagedRange) -> String {
+    let what = name(input, range);
+    let mut filled = input.data.losses.filled.iter();
+    if filled.any(|(from, to)| *from <= range.to && range.from <= *to) {
+        input.phrase(keys::TRACKS_BESIDE_FILLERS, &facts! { what = what })
+    } else {
+        what
+    }
+}
+
 /// Like [`name`], with the number of destroyed user messages.
 pub(super) fn describe(input: &DiagramInput<'_>, range: &DamagedRange) -> String {
     let what = name(input, range);

@@ -369,8 +369,8 @@ impl<'c> Canvas<'c> {
         let (input, log) = (self.input, self.options.log);
         let damage = input.data.losses.damage_in(log);
         let damage = damage.filter(|range| row.scale.overlaps(range.from, range.to));
-        let mut names =
-            Vec::from_iter(damage.map(|it| (it.from, "damage-name", damage::name(&input, it))));
+        let name = |it| damage::name_with_fillers(&input, it);
+        let mut names = Vec::from_iter(damage.map(|it| (it.from, "damage-name", name(it))));
         for (range, label) in destroyed {
             let mut damage = input.data.losses.damage_in(log);
             if row.scale.overlaps(range.from, range.to)
