@@ -79,12 +79,8 @@ impl Analysis {
         let destroyed = map.log.classes.get(&LossClass::Destroyed);
         let destroyed = destroyed.filter(|lost| is_examined && !lost.is_merged);
         let ranges = destroyed.into_iter().flat_map(LossRanges::ranges);
-        let is_intact = |(from, to): &(i64, i64)| {
-            (map.damage_in("")).all(|damage| damage.to < *from || *to < damage.from)
-        };
         map.filled = ranges
-            .map(|it| (it.from, it.to))
-            .filter(is_intact)
+            .flat_map(|it| intact_parts((it.from, it.to), map.damage_in("")))
             .collect();
         Ok(())
     }
@@ -130,6 +126,21 @@ impl Analysis {
         }
         Ok(())
     }
+}
+
+/// Returns the parts of `from..to` that are outside the `damage`, which is in offset order.
+fn intact_parts<'d>(
+    (mut from, to): (i64, i64),
+    damage: impl Iterator<Item = &'d DamagedRange>,
+) -> Vec<(i64, i64)> {
+    let mut parts = Vec::new();
+    for range in damage {
+        parts.push((from, range.from.min(to)));
+        from = from.max(range.to);
+    }
+    parts.push((from, to));
+    parts.retain(|(from, to)| from < to);
+    parts
 }
 
 /// Returns each log with the offsets at which recovery begins to truncate data.

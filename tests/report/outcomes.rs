@@ -223,7 +223,7 @@ fn a_missing_directory_has_one_alias_and_one_row_among_the_findings() {
     let html = fs::read_to_string(store.folder.path().join("report.html")).unwrap();
     let (_, rest) = html.split_once("storePathCommitLog lists <code>/").unwrap();
     let (alias, _) = rest.split_once('<').unwrap();
-    assert!(html.contains(&format!(">{alias}</text>")), "{alias}");
+    assert!(html.contains(&format!(">{alias}: ")), "{alias}");
     assert_eq!(html.matches("Its files are treated as missing").count(), 1);
 }
 

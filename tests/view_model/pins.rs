@@ -378,7 +378,11 @@ fn the_snapshot_that_stops_the_startup_is_red() {
     assert!(
         has_class(&picture, "problem-pin pin-lost") && has_class(&picture, "file-chip chip-lost")
     );
-    assert!(texts(&picture).iter().any(|it| it.ends_with(".checkpoint")));
+    assert!(
+        texts(&picture)
+            .iter()
+            .any(|it| it.ends_with(".checkpoint: Startup fails"))
+    );
 }
 
 #[test]

@@ -74,12 +74,11 @@ pub(in crate::view_model) fn name(input: &DiagramInput<'_>, range: &DamagedRange
 
 /// Like [`name`], with the fillers that adjoin the damage and have no room for a name of their own.
 pub(super) fn name_with_fillers(input: &DiagramInput<'_>, range: &DamagedRange) -> String {
-    let what = name(input, range);
     let mut filled = input.data.losses.filled.iter();
-    if filled.any(|(from, to)| *from <= range.to && range.from <= *to) {
-        input.phrase(keys::TRACKS_BESIDE_FILLERS, &facts! { what = what })
+    if range.bytes > 0 && filled.any(|(from, to)| *from <= range.to && range.from <= *to) {
+        input.phrase(keys::TRACKS_BESIDE_FILLERS, &facts! {})
     } else {
-        what
+        name(input, range)
     }
 }
 

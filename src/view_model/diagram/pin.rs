@@ -21,6 +21,17 @@ pub struct Pin {
     pub(crate) expires: bool,
     /// True if the advised repair deals with it.
     pub(crate) is_repaired: bool,
+    pub(crate) least_losses: Vec<LeastLoss>,
+    /// Its worst harm in a few words, for a picture that cannot draw it.
+    pub(crate) harm: Option<String>,
+}
+
+/// The least number of records that a problem loses in a partition whose files cannot list all.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct LeastLoss {
+    pub log: String,
+    pub lost: u64,
+    pub after_repair: u64,
 }
 
 /// One place of a problem.
@@ -70,9 +81,20 @@ impl Pin {
             } else {
                 pin.tone
             },
+            least_losses: Vec::from_iter(pin.least_losses.iter().map(|it| LeastLoss {
+                lost: it.after_repair,
+                ..it.clone()
+            })),
+            harm: None,
             ..pin.clone()
         };
         shown.map(repaired).collect()
+    }
+
+    /// Returns the least number of records that it loses in `log`, or 0 if the files list all.
+    pub(super) fn least_loss_in(&self, log: &str) -> u64 {
+        let own = self.least_losses.iter().filter(|it| it.log == log);
+        own.map(|it| it.lost).fold(0, u64::saturating_add)
     }
 
     /// Returns the first log that the problem is in, if the tracks can show it.
@@ -114,6 +136,12 @@ impl<'p> Pins<'p> {
     /// Returns true if absent files may explain the messages that count as lost.
     pub(super) fn has_uncertain_losses(self) -> bool {
         self.all.iter().any(|pin| pin.tone == Tone::Unread)
+    }
+
+    /// Like [`Pin::least_loss_in`], for all problems.
+    pub(super) fn least_loss_in(self, log: &str) -> u64 {
+        let losses = self.all.iter().map(|pin| pin.least_loss_in(log));
+        losses.fold(0, u64::saturating_add)
     }
 
     /// Yields every site with its pin.

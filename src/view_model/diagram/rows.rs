@@ -187,12 +187,12 @@ impl<'d> DiagramRow<'d> {
         } else {
             ("lost-count", "data-lost")
         };
-        let lost = self
-            .members
-            .iter()
-            .map(|member| member.lost)
-            .fold(0, u64::saturating_add);
-        let count = || numbers::grouped(long_of(lost));
+        let least = |member: &TopicOrPartition| pins.least_loss_in(&member.name);
+        let losses = self.members.iter().map(|it| it.lost.max(least(it)));
+        let lost = losses.fold(0, u64::saturating_add);
+        let is_lower_bound = self.members.iter().any(|member| least(member) > 0);
+        let sign = if is_lower_bound { "≥" } else { "" };
+        let count = || format!("{sign}{}", numbers::grouped(long_of(lost)));
         (lost > 0).then(|| {
             text_ending_at(class, x, band.baseline(), count()).with_attribute(attribute, lost)
         })

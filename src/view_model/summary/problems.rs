@@ -18,7 +18,7 @@ use crate::model::replay::lane::is_internal_topic;
 use crate::model::result::problem::{CauseKind, Cost, Problem, Remedy, total_costs};
 use crate::store::StorePath;
 use crate::view_model::common::name_list::join_names;
-use crate::view_model::diagram::pin::Pin;
+use crate::view_model::diagram::pin::{LeastLoss, Pin};
 use crate::view_model::results::losses::topic_label;
 use std::cmp::Reverse;
 
@@ -174,12 +174,28 @@ pub(super) fn pins(context: &SummaryContext<'_>, causes: &[ListedCause]) -> Vec<
         Pin {
             number,
             tone: cause.costs.tone,
+            harm: cause.costs.as_it_is.first().cloned(),
             expires: problems.clone().any(is_retention),
             is_repaired: (problems.clone().flat_map(|it| &it.remedies)).any(Remedy::applies_plan),
+            least_losses: (problems.clone().filter_map(|it| least_loss(context, it))).collect(),
             sites: problems.map(|it| site_of(context, it)).collect(),
         }
     };
     (1..).zip(causes).map(pin).collect()
+}
+
+fn least_loss(context: &SummaryContext<'_>, problem: &Problem) -> Option<LeastLoss> {
+    let costs = [&problem.as_it_is, &problem.advised].map(|cost| {
+        let cost = cost.as_ref().filter(|cost| cost.is_lower_bound);
+        cost.map_or(0, |cost| cost.of(Harm::LostMessages))
+    });
+    let log = problem.log(context.outcome)?.as_str().to_owned();
+    let [lost, after_repair] = costs;
+    (costs != [0, 0]).then_some(LeastLoss {
+        log,
+        lost,
+        after_repair,
+    })
 }
 
 /// Returns the kind of the cause, and those of the findings.

@@ -86,6 +86,14 @@ fn kind_of(
     if !outcome.broker.has_partitions() {
         return kind_beside_commit_log(outcome, problem, place);
     }
+    // The index of a missing segment is named after the segment's first offset.
+    let missing = problem
+        .finding_with_role(FindingRole::MissingLogFile)
+        .and(place);
+    let first_offset = missing.and_then(|it| it.file.name().split_once('.')?.0.parse().ok());
+    if let Some(offset) = first_offset.filter(|_| log.is_some()) {
+        return SiteKind::Offset(offset);
+    }
     let is_log_itself = place.is_none_or(|place| {
         let mut files = outcome.files.iter();
         let file = files.find(|file| file.path == place.file);

@@ -16,7 +16,7 @@ use crate::view_model::diagram::paint::Paint;
 use crate::view_model::diagram::pin::{Pin, Pins, SiteKind};
 use crate::view_model::diagram::rows::names_width;
 use crate::view_model::diagram::svg::{
-    Element, VerticalExtent, centred_text, group, path, rect, text, text_width,
+    Element, VerticalExtent, centred_text, group, path, rect, text, text_ending_at, text_width,
 };
 use crate::view_model::diagram::{Diagram, DiagramInput};
 
@@ -413,14 +413,14 @@ impl<'c> Canvas<'c> {
         for (offset, class, name) in names {
             let (at, width) = (row.x(offset), text_width(&name));
             // The line of the log's new end usually runs along the left edge of the damage.
-            let x = if at + 4.0 + width <= self.options.width {
-                at + 4.0
-            } else {
-                at - width
-            };
+            let fits_right = at + 4.0 + width <= self.options.width;
+            let x = if fits_right { at + 4.0 } else { at - width };
             if x >= free_from {
                 free_from = x + width + LABEL_PADDING;
-                self.add([text(class, x, row.band.baseline(), name)]);
+                self.add([match fits_right {
+                    true => text(class, x, row.band.baseline(), name),
+                    false => text_ending_at(class, at, row.band.baseline(), name),
+                }]);
             }
         }
     }

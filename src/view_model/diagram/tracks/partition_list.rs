@@ -57,7 +57,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) {
             input.language.text(keys::TRACKS_EACH_PARTITION),
         ),
     ]);
-    if options.is_final && input.data.members().any(|member| member.lost > 0) {
+    let loses = |it: &TopicOrPartition| it.lost > 0 || canvas.pins.least_loss_in(&it.name) > 0;
+    if options.is_final && input.data.members().any(loses) {
         canvas.add([lost_column_heading(
             &input,
             canvas.pins,

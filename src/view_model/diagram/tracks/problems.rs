@@ -4,6 +4,8 @@
 use super::axis;
 use super::canvas::Canvas;
 use crate::collections::Order;
+use crate::facts;
+use crate::language::keys;
 use crate::view_model::Tone;
 use crate::view_model::common::scale::Scale;
 use crate::view_model::diagram::chips::{self, Chips};
@@ -80,7 +82,8 @@ pub(super) fn ranges_with_damage(canvas: &Canvas<'_>, log: &PartitionLog<'_>) ->
 pub(super) fn faults_in(canvas: &Canvas<'_>, partition: &str) -> impl Iterator<Item = i64> {
     let sites = canvas.pins.sites();
     sites
-        .filter_map(|(pin, site)| (pin.tone != Tone::Trusted).then_some(site))
+        .filter(|(pin, _)| pin.tone != Tone::Trusted || pin.least_loss_in(partition) > 0)
+        .map(|(_, site)| site)
         .filter(|site| matches!(site.kind, SiteKind::Offset(_)))
         .filter_map(move |site| site.offset_in(partition))
 }
@@ -156,12 +159,28 @@ fn spread<'p>(pins: impl Iterator<Item = (f64, &'p Pin)>, right: f64) -> Vec<(f6
 /// Draws the row with the problems that have no pin yet.
 pub(super) fn draw_other_files(canvas: &mut Canvas<'_>) {
     let unplaced = (canvas.pins.all.iter()).filter(|pin| !canvas.has_placed(pin));
-    let unplaced = unplaced.filter_map(|pin| Some((pin, pin.sites.first()?.label.as_str())));
+    let label = |pin: &Pin| {
+        let name = &pin.sites.first()?.label;
+        Some(
+            match pin
+                .harm
+                .as_ref()
+                .filter(|it| canvas.is_summary && *it != name)
+            {
+                Some(harm) => (canvas.input)
+                    .phrase(keys::TRACKS_WITH_HARM, &facts! { name = name, harm = harm }),
+                None => name.clone(),
+            },
+        )
+    };
+    let unplaced = unplaced.filter_map(|pin| Some((pin, label(pin)?)));
     let unplaced: Vec<_> = unplaced.collect();
     if unplaced.is_empty() {
         return;
     }
-    let labels = unplaced.iter().map(|(pin, label)| (pin.tone, *label));
+    let labels = unplaced
+        .iter()
+        .map(|(pin, label)| (pin.tone, label.as_str()));
     let extent = (canvas.tracks.left, canvas.options.width);
     let chips = Chips::new(labels, extent, canvas.y, canvas.input.language);
     canvas.add(chips.elements);
