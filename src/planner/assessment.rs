@@ -163,12 +163,13 @@ pub(crate) fn assess(
     // It is listed last, and must have the same number in every command.
     search.seeks_faster_plan &= last_resort.is_none();
     let mut newest_loss_ms = None;
-    let (mut plans, mut obstacle) = search.find_best_plans(recovery, &mut |loss| {
+    let visit = &mut |loss: Loss| {
         if loss.readable {
             newest_loss_ms = newest_loss_ms.max(loss.store_timestamp);
         }
         visit(loss);
-    })?;
+    };
+    let (mut plans, mut obstacle) = search.find_best_plans(recovery, visit)?;
     let revealed = search.revealed;
     let past = plans.iter_mut().flat_map(|plan| &mut plan.history);
     options.withhold_facts(past.chain(&mut obstacle));

@@ -353,6 +353,10 @@ impl StartupContext<'_> {
     ) -> StartupResult {
         let mut facts = super::malformed_file_message_args(&location.file, error);
         facts.extend(super::editing_mistake(bytes));
+        // Each directory has a file of this name.
+        if let [Some(directory)] = directories.as_slice() {
+            facts.extend(facts! { folder = directory });
+        }
         let is_fatal = self
             .policy
             .legacy
