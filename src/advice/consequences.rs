@@ -53,6 +53,13 @@ impl Consequence {
         })
     }
 
+    fn worst_harm(&self) -> Option<Harm> {
+        match self {
+            Self::Harms { harms, .. } => harms.keys().next().copied(),
+            _ => None,
+        }
+    }
+
     /// Returns true if messages are lost, altered or not served, or if the broker fails.
     pub fn is_serious(&self) -> bool {
         match self {
@@ -119,7 +126,13 @@ impl Diagnosis {
                 Some(_) => as_it_is.clone(),
                 None => Consequence::NoLoss,
             },
-            _ if is_repaired => Consequence::Avoided,
+            _ if is_repaired
+                && !as_it_is
+                    .worst_harm()
+                    .is_some_and(|it| by_hand.contains(&it)) =>
+            {
+                Consequence::Avoided
+            }
             _ => {
                 let findings = problems.iter().flat_map(|problem| &problem.findings);
                 let obstacles = findings.filter(|finding| finding.blocks_startup());
@@ -290,6 +303,8 @@ impl Diagnosis {
         let worst = findings
             .filter(|finding| finding.is_serious() && !finding.is_after_repair())
             .filter(|finding| !is_refetched(finding))
+            // The fault only shows that the host went down. It does not make consumers skip.
+            .filter(|finding| harms.is_empty() || !finding.is(FindingRole::StopsConsumers))
             .filter_map(Finding::effect)
             .filter(|effect| !is_counted(effect) && effect.harm != Harm::Nothing)
             .map(|effect| effect.harm)
@@ -369,6 +384,9 @@ fn is_past_loss(problems: &[&Problem], cost: Option<&Cost>) -> bool {
 fn counted(cost: Option<&Cost>) -> Harms {
     let harms = cost.iter().flat_map(|cost| &cost.harms);
     let mut harms: Harms = harms.map(|(harm, amount)| (*harm, Some(*amount))).collect();
+    if harms.contains_key(&Harm::LostMessages) {
+        harms.remove(&Harm::LostIndex);
+    }
     // The broker's own records are worth a line only if no message of the user is affected.
     if [Harm::LostMessages, Harm::Altered, Harm::Refetch]
         .iter()

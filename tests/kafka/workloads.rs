@@ -92,7 +92,7 @@ fn lost_epochs_of_a_tiered_partition_are_rebuilt() {
 #[test]
 fn empty_epochs_of_a_tiered_partition_hold_the_startup() {
     let store = site("kafka-tier-epochs-empty");
-    assert_says(&store, &["lose 476 records", "will delete 476"]);
+    assert_says(&store, &["476 records would be lost", "will delete 476"]);
     assert_eq!(guard_status(&store), Some(4));
 }
 
@@ -115,7 +115,10 @@ fn epochs_that_nothing_determines_must_be_restored() {
 #[test]
 fn lost_remote_metadata_costs_the_records_in_remote_storage() {
     let store = site("kafka-rlm-page");
-    assert_says(&store, &["tiered-0", "restore __remote_log_metadata-0"]);
+    assert_says(
+        &store,
+        &["tiered-0", "For __remote_log_metadata-0, this advice"],
+    );
     let plans = json(&store, "plan");
     let mut plans = plans["plans"].as_array().unwrap().iter();
     let as_it_is = plans.find(|plan| plan["steps"] == json!([])).unwrap();

@@ -2,6 +2,7 @@
 
 use super::names::{list_names, mentions, same_applies_to, subject_of};
 use super::{SummaryContext, join_sentences};
+use crate::advice::{Headline, RepairEffect};
 use crate::collections::SortedSet;
 use crate::facts;
 use crate::language::{FindingText, Sentence, TextStyle, keys};
@@ -93,6 +94,14 @@ pub(super) fn describe_consequences(context: &SummaryContext<'_>, problem: &Prob
         }
         None => !follows.into_iter().any(|role| finding.is(role)),
     };
+    // The broker's own group may be all that the repair is for.
+    let names_further_harm = matches!(
+        context.diagnosis.headline(),
+        Headline::Wait {
+            repair: Some(RepairEffect::LimitsHarm),
+            ..
+        }
+    );
     let findings = problem.findings.iter();
     let findings = findings.filter(|finding| {
         finding.is_serious()
@@ -100,7 +109,7 @@ pub(super) fn describe_consequences(context: &SummaryContext<'_>, problem: &Prob
             && !repeats_cause(finding)
             && !problem.is_counted_by_fault(finding)
             && !finding.is(FindingRole::RestartsQueues)
-            && !is_of_brokers_own_group(finding)
+            && (names_further_harm || !is_of_brokers_own_group(finding))
     });
     let mut seen = SortedSet::new();
     let describe = |first: &Finding| {
@@ -142,7 +151,7 @@ fn is_prevented(context: &SummaryContext<'_>, problem: &Problem, finding: &Findi
     let (Some(plan), Some(effect)) = (context.applied_plan(), finding.effect()) else {
         return false;
     };
-    matches!(effect.cure, Cure::Repair | Cure::AfterStartup)
+    (matches!(effect.cure, Cure::Repair | Cure::AfterStartup) || effect.harm == Harm::Hang)
         && plan.amount_of(effect.harm) == 0
         // Unserved messages have no count of their own.
         && (effect.harm != Harm::Unserved || problem.costs_less_as_advised())

@@ -1,9 +1,10 @@
 //! Says in a few words what problems cost as it is, and after the steps.
 
 use super::{SummaryContext, uncounted};
-use crate::advice::{AdvisedStep, Consequence, Problem, repeats_uncounted};
+use crate::advice::{AdvisedStep, Consequence, Problem, StepKind, repeats_uncounted};
 use crate::facts;
 use crate::language::{FindingText, Language, keys};
+use crate::model::finding::FindingRole;
 use crate::model::harm::Harm;
 use crate::model::result::outcome::EndKind;
 use crate::model::result::problem::Remedy;
@@ -64,7 +65,9 @@ pub(super) fn cost_labels(context: &SummaryContext<'_>, problems: &[&Problem]) -
         remedies.any(Remedy::applies_plan) && leaves_only_side_effects(&consequences);
     let own = own_labels(context, problems, &mut consequences);
     let repeats_more = problems.iter().any(|problem| repeats_uncounted(problem));
+    let replay = replay_label(context, problems, &mut consequences);
     let mut labels = labels(context, consequences, repeats_more, tone);
+    labels.after_steps.splice(..0, replay);
     labels.as_it_is.splice(..0, own);
     if is_prevented {
         (labels.after_steps).insert(0, context.text(keys::HARM_AVOIDED).to_string());
@@ -92,6 +95,24 @@ fn own_labels(
     let own = uncounted::of_problems(context, FindingText::HarmLabel, problems.iter().copied());
     harms.retain(|harm, amount| amount.is_some() || own.iter().all(|(other, _)| other != harm));
     own.into_iter().map(|(_, label)| label).collect()
+}
+
+/// If the steps send groups back to the first offset, says so in place of the counted redeliveries,
+/// which are only a small part of that.
+fn replay_label(
+    context: &SummaryContext<'_>,
+    problems: &[&Problem],
+    [_, after]: &mut [Consequence; 2],
+) -> Option<String> {
+    let mut steps = context.diagnosis.steps().iter();
+    steps.find(|step| matches!(step.kind, StepKind::ChooseFirstOffsets))?;
+    let role = FindingRole::LacksCommittedOffsets;
+    problems.iter().find_map(|it| it.finding_with_role(role))?;
+    let Consequence::Harms { harms, .. } = after else {
+        return None;
+    };
+    harms.remove(&Harm::Redelivery);
+    Some(context.text(keys::HARM_REPLAYED).to_string())
 }
 
 /// Returns true if the cost after the steps alone would not say what becomes of a serious harm.

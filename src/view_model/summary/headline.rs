@@ -140,7 +140,11 @@ fn action_and_reason(context: &SummaryContext<'_>) -> (Tone, Sentence) {
                     context,
                     keys::SUMMARY_STEPS_THEN_START_LOSES,
                     keys::SUMMARY_STEPS_THEN_START_ALTERED,
-                ),
+                )
+                .then(further_harms(
+                    context,
+                    keys::SUMMARY_FURTHER_HARMS_WITHOUT_STEPS,
+                )),
             )
         }
         // This count includes the messages that the user's edit of the store has destroyed.
@@ -171,7 +175,8 @@ fn action_and_reason(context: &SummaryContext<'_>) -> (Tone, Sentence) {
                 Some(effect) => describe_repair(context, effect, *reason),
                 None => unavoidable_losses(context, *reason),
             };
-            let further = matches!(reason, WaitReason::Harm(..)).then(|| further_harm(context));
+            let further = matches!(reason, WaitReason::Harm(..))
+                .then(|| further_harms(context, keys::SUMMARY_FURTHER_HARMS));
             let headline = headline.then(rest).then(further.unwrap_or_default());
             (Tone::Lost, headline.then(beside_downtime(context, *reason)))
         }
@@ -234,11 +239,11 @@ pub(super) fn earlier_loss(context: &SummaryContext<'_>) -> Sentence {
         .unwrap_or_default()
 }
 
-/// Names the harms that no count of lost messages includes.
-fn further_harm(context: &SummaryContext<'_>) -> Sentence {
+/// Returns the text `key` with the harms that no count of lost messages includes.
+pub(super) fn further_harms(context: &SummaryContext<'_>, key: &str) -> Sentence {
     let clauses = uncounted::of_causes(context, FindingText::HarmClause).into_iter();
     let harms = context.join_clauses(clauses.map(|(_, clause)| clause).collect());
-    context.sentence(keys::SUMMARY_FURTHER_HARMS, &facts! { harms = harms })
+    context.sentence(key, &facts! { harms = harms })
 }
 
 fn all_clear_headline(context: &SummaryContext<'_>, _proof: &AllClear) -> (Tone, Sentence) {
@@ -291,7 +296,7 @@ fn start_headline(context: &SummaryContext<'_>, objection: &Objection) -> Senten
             Harm::AbortedDelivered => context.count_sentence(keys::SUMMARY_START_ABORTED, amount),
             Harm::Refetch => {
                 let refetches = context.count_sentence(keys::SUMMARY_START_REFETCHES, amount);
-                refetches.then(further_harm(context))
+                refetches.then(further_harms(context, keys::SUMMARY_FURTHER_HARMS))
             }
             Harm::LostInternal => internal_loss_headline(context),
             _ => context.text(keys::SUMMARY_START_STUCK),
@@ -453,6 +458,13 @@ fn remaining_repeats(context: &SummaryContext<'_>, reason: WaitReason) -> Option
     (after < before).then_some(after)
 }
 
+/// A repair that saves few messages can still be urgent, because consumers cannot pass the damage.
+fn unblocks_consumers(context: &SummaryContext<'_>) -> bool {
+    let blocks = |ledger: &Ledger| ledger.total.of(Harm::BlockedConsumers) > 0;
+    let diagnosis = context.diagnosis;
+    diagnosis.as_it_is().is_some_and(blocks) && diagnosis.advised().is_some_and(|it| !blocks(it))
+}
+
 fn describe_repair(
     context: &SummaryContext<'_>,
     effect: RepairEffect,
@@ -466,6 +478,9 @@ fn describe_repair(
         RepairEffect::Saves(saved) if matches!(reason, WaitReason::Fails) => {
             let saves = context.count_sentence(keys::SUMMARY_SAVES, saved);
             saves.then(losses_after_steps(context))
+        }
+        RepairEffect::Saves(saved) if unblocks_consumers(context) => {
+            context.count_sentence(keys::SUMMARY_SAVES_AND_UNBLOCKS, saved)
         }
         RepairEffect::Saves(saved) => context.count_sentence(keys::SUMMARY_SAVES, saved),
         RepairEffect::PreventsAndSaves(saved) => {

@@ -120,11 +120,14 @@ pub(super) fn steps_for_kind(findings: &[&Finding], language: Language) -> Vec<D
     let has_commands = findings.iter().any(|finding| has_command(finding));
     let most = if has_commands { 1 } else { MAX_STEPS_OF_A_KIND };
     let (mut steps, mut others) = (Vec::<DescribedStep>::new(), Vec::new());
+    let mut wordings = SortedSet::new();
     for finding in worded {
         let own = step_for(finding, language);
         if own.sentence.is_empty() || steps.iter().any(|known| known.sentence == own.sentence) {
             continue;
         }
+        let subject = subject_of(finding).unwrap_or_default();
+        wordings.insert(own.title.to_string().replace(subject, ""));
         if steps.len() < most {
             steps.push(own);
         } else {
@@ -132,7 +135,12 @@ pub(super) fn steps_for_kind(findings: &[&Finding], language: Language) -> Vec<D
         }
     }
     let last = steps.pop().map(|last| {
-        let others = name_the_others(keys::FIX_SAME, &last.sentence, others.into_iter(), language);
+        // The values in the first order, such as a number of queues, would harm the others.
+        let same = match has_commands && wordings.len() > 1 {
+            true => keys::FIX_SAME_WITH_OWN_VALUES,
+            false => keys::FIX_SAME,
+        };
+        let others = name_the_others(same, &last.sentence, others.into_iter(), language);
         let subjects = SortedSet::from_iter(findings.iter().map(|it| subject_of(it)));
         let commanded = findings
             .iter()
