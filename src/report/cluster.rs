@@ -2,8 +2,8 @@
 
 use super::document::{Block, Column, Document, MAX_ROWS, monospace};
 use super::first_page::{
-    names_label, redaction_notice, write_assumptions, write_author_notes, write_problems,
-    write_recommendation,
+    assumptions_of, names_label, redaction_notice, write_assumptions, write_author_notes,
+    write_problems, write_recommendation,
 };
 use super::picture::{WIDTH, svg_file};
 use super::saved_picture::caption;
@@ -130,7 +130,7 @@ fn blocks(words: &ClusterWords<'_>, options: &ReportOptions) -> Vec<Block> {
     write_problems(&summary, &mut document);
     write_recommendation(&summary, &mut document);
     write_author_notes(options, &mut document);
-    write_assumptions(&summary, &mut document);
+    write_assumptions(assumptions_of(&summary), &mut document);
     document.push(Block::SmallPrint(
         language
             .sentence(keys::REPORT_METHOD, &facts! {})

@@ -84,10 +84,8 @@ fn write_affected_consumers(report: &ReportContext<'_>, document: &mut Document)
     };
     let language = report.language;
     let (incidents, _) = consumer_offsets::incidents(offsets, language);
-    let firsts = incidents
-        .iter()
-        .filter_map(|it| it.findings.first().copied());
-    let (unrelated, related): (Vec<_>, Vec<_>) = firsts.partition(|it| is_unrelated(it));
+    let firsts = incidents.iter().filter_map(|it| it.findings.split_first());
+    let (unrelated, related): (Vec<_>, Vec<_>) = firsts.partition(|(it, _)| is_unrelated(it));
     let rows: Vec<_> = offsets
         .groups
         .iter()
@@ -107,7 +105,7 @@ fn write_affected_consumers(report: &ReportContext<'_>, document: &mut Document)
         let key = no_affected_consumers_key(report, &offsets.groups);
         document.add_translated_paragraph(key, &facts! {});
     }
-    let describe = |finding| describe_finding(finding, language);
+    let describe = |kind| describe_kind(kind, language);
     document.list(related.into_iter().map(describe));
     if !unrelated.is_empty() {
         document.add_translated_paragraph(keys::REPORT_CONCERNED_UNRELATED, &facts! {});
@@ -135,18 +133,27 @@ pub(super) fn describe_finding(finding: &Finding, language: Language) -> Sentenc
     }
 }
 
-/// Names the harms to consumers that the appendix lists, although the stop has not caused them.
-pub(super) fn unrelated_harms(report: &ReportContext<'_>) -> Option<Sentence> {
+/// Describes the first finding of a kind. Without its details, it needs a count of the others.
+fn describe_kind((first, others): (&&Finding, &[&Finding]), language: Language) -> Sentence {
+    let n = others.iter().filter(|it| !it.is_item()).count();
+    let more = (n > 0 && is_unrelated(first))
+        .then(|| language.sentence(keys::CAUSE_MORE_ALIKE, &facts! { n = n }));
+    describe_finding(first, language).then(more.unwrap_or_default())
+}
+
+/// Says what has harmed consumers, or will, although the stop has not caused it.
+pub(super) fn unrelated_harms(report: &ReportContext<'_>) -> Vec<Sentence> {
     let language = report.language;
-    let offsets = report.evidence.positions.as_ref()?;
+    let Some(offsets) = &report.evidence.positions else {
+        return Vec::new();
+    };
     let (incidents, _) = consumer_offsets::incidents(offsets, language);
-    let titles: Vec<_> = incidents
-        .iter()
-        .filter(|it| it.findings.first().is_some_and(|first| first.history))
-        .map(|incident| incident.title)
-        .collect();
-    let facts = facts! { names = titles.join(language.text(keys::REPORT_TITLE_AND)) };
-    (!titles.is_empty()).then(|| language.sentence(keys::REPORT_UNRELATED, &facts))
+    let kinds = incidents.iter().filter_map(|it| it.findings.split_first());
+    let lead = language.sentence(keys::REPORT_UNRELATED, &facts! {});
+    kinds
+        .filter(|(first, _)| first.history)
+        .map(|kind| lead.clone().then(describe_kind(kind, language)))
+        .collect()
 }
 
 /// Returns the key of the text that says why no consumer is listed as affected.

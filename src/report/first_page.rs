@@ -8,6 +8,7 @@ use crate::contents::loss_table::LostTopic;
 use crate::facts;
 use crate::language::{Sentence, keys, numbers};
 use crate::model::finding::FindingRole;
+use crate::model::harm::Harm;
 use crate::model::replay::lane::is_internal_topic;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::basis::Basis;
@@ -75,7 +76,7 @@ pub(super) fn write_first_page(
         document.heading(keys::GROUPS_WARNINGS);
         document.list(warnings);
     }
-    write_assumptions(summary, document);
+    write_assumptions(assumptions(report), document);
     let notes = [method]
         .into_iter()
         .chain(outcome.shows_crash().then_some(keys::REPORT_COPIED));
@@ -180,13 +181,20 @@ pub(super) fn title(report: &ReportContext<'_>) -> String {
     let mut facts = amount(destroyed, summary.is_lower_bound, report.language);
     facts.extend(facts! { destroyed = destroyed, intact = intact, harm = harm });
     let uncounted = report.incident.uncounted_harms.iter().cloned();
-    let costs: Vec<_> = match cost {
+    let mut costs: Vec<_> = match cost {
         keys::REPORT_COST_ATTENTION if uncounted.len() > 0 => uncounted.collect(),
         _ => [report.sentence(cost, &facts).to_string()]
             .into_iter()
             .chain(uncounted)
             .collect(),
     };
+    if cost == keys::REPORT_COST_DOWN && destroyed > 0 && outcome.truncates_before_failing() {
+        costs.push(
+            report
+                .sentence(keys::REPORT_COST_DESTROYED, &facts)
+                .to_string(),
+        );
+    }
     let day = last_write(report).map(|time| report.language.day(time, true));
     let key = match outcome.shows_crash() {
         true => keys::REPORT_TITLE_CRASH,
@@ -218,11 +226,20 @@ pub(super) fn write_recommendation(summary: &Summary, document: &mut Document) {
     }
 }
 
-/// Lists what the advice assumes, and what the files cannot show.
-pub(super) fn write_assumptions(summary: &Summary, document: &mut Document) {
-    let items: Vec<_> = (summary.branches.iter().chain(&summary.conditions))
-        .cloned()
-        .collect();
+/// Returns what the advice assumes, and what the files cannot show.
+pub(super) fn assumptions_of(summary: &Summary) -> Vec<Sentence> {
+    let items = summary.branches.iter().chain(&summary.conditions);
+    items.cloned().collect()
+}
+
+/// Like [`assumptions_of`], without what the [`warnings`] say.
+pub(super) fn assumptions(report: &ReportContext<'_>) -> Vec<Sentence> {
+    let mut items = assumptions_of(&report.summary);
+    items.retain(|item| Some(item) != report.incident.price_of_repair.as_ref());
+    items
+}
+
+pub(super) fn write_assumptions(items: Vec<Sentence>, document: &mut Document) {
     if !items.is_empty() {
         document.heading(keys::REPORT_ASSUMPTIONS);
         document.list(items);
@@ -310,7 +327,25 @@ fn impact(report: &ReportContext<'_>, summary: &Summary) -> Option<Sentence> {
     let mut sentences = vec![report.sentence(key, &facts)];
     sentences.extend(reconcile::describe_unlisted_losses(plans, report.language));
     sentences.extend(describe_affected_topics(report, &report.lost_topics));
+    sentences.extend([
+        consumed_losses(report),
+        report.incident.further_harms.clone(),
+    ]);
     Some(join_sentences(sentences))
+}
+
+/// Says how many of the lost messages the consumers already have, which limits the harm.
+pub(super) fn consumed_losses(report: &ReportContext<'_>) -> Sentence {
+    let (consumed, lost) = (
+        report.outcome.losses.unwrap_or_default().consumed,
+        report.summary.lost,
+    );
+    let key = match consumed {
+        _ if consumed == 0 || consumed > lost => return Sentence::default(),
+        _ if consumed == lost && !report.summary.is_lower_bound => keys::REPORT_IMPACT_ALL_CONSUMED,
+        _ => keys::REPORT_IMPACT_CONSUMED,
+    };
+    report.sentence(key, &facts! { n = consumed, total = lost })
 }
 
 /// Lists the first warnings, and how many are left out. The appendix has the applications' own
@@ -324,11 +359,14 @@ pub(super) fn warnings(report: &ReportContext<'_>) -> Vec<Sentence> {
     let mut warnings: Vec<_> = report.summary.warnings.iter().collect();
     warnings.retain(|warning| !warning.finding.is(FindingRole::Workload));
     warnings.order_by_cached_key(|warning| !warning.finding.is_later());
-    let mut items: Vec<Sentence> = warnings
-        .iter()
-        .take(MAX_WARNINGS)
-        .map(|warning| warning.short.clone())
-        .collect();
+    let incident = &report.incident;
+    if incident.redeliveries.is_some() {
+        // The total replaces the counts of each kind, which hold only without the steps.
+        warnings.retain(|it| !(it.is_detail && it.finding.harm() == Some(Harm::Redelivery)));
+    }
+    let own = incident.side_effects.iter().chain(&incident.redeliveries);
+    let mut items = Vec::from_iter(own.cloned());
+    items.extend((warnings.iter().take(MAX_WARNINGS)).map(|warning| warning.short.clone()));
     let omitted = warnings.len().saturating_sub(MAX_WARNINGS);
     if omitted > 0 {
         let facts = facts! { n = omitted };

@@ -35,6 +35,9 @@ pub(super) fn write_advice(report: &ReportContext<'_>, summary: &Summary, docume
         document.paragraph(plans::instructions(best, language).into_iter().chain([how]));
     }
     write_options(summary, document);
+    if report.incident.repeats_more {
+        document.add_translated_paragraph(keys::REPORT_MORE_REDELIVERIES, &facts! {});
+    }
     write_counts_and_basis(summary, document);
 }
 

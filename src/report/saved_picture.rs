@@ -1,7 +1,9 @@
 //! A picture as a file of its own, with the words that let it stand alone.
 
 use super::ReportContext;
-use super::first_page::{metadata_lines, title, warnings, what_was_checked};
+use super::first_page::{
+    assumptions, assumptions_of, consumed_losses, metadata_lines, title, warnings, what_was_checked,
+};
 use super::picture::{result_diagram, svg_file};
 use crate::language::{Language, Sentence, keys};
 use crate::view_model::diagram::Diagram;
@@ -18,16 +20,18 @@ pub(super) fn render(report: &ReportContext<'_>) -> String {
     caption.warnings = warnings(report).iter().map(Sentence::to_string).collect();
     let plans = report.evidence.plans.as_deref().unwrap_or_default();
     let unlisted = describe_unlisted_losses(plans, language);
-    caption
-        .assumptions
-        .extend(unlisted.map(|note| note.to_string()));
+    let notes = assumptions(report).into_iter().chain(unlisted);
+    caption.assumptions = notes.map(|note| note.to_string()).collect();
     if summary.causes.is_empty() {
         // The warnings have the costs of any crash.
         caption.problems.clear();
         caption.lead = what_was_checked(report).to_string();
-    } else if report.incident.has_several_harms {
-        // The verdict names only one.
-        caption.lead = report.incident.harm.to_string();
+    } else {
+        // The verdict names only one harm.
+        let incident = &report.incident;
+        let harms = incident.has_several_harms.then(|| incident.harm.clone());
+        let lead = harms.unwrap_or_default().then(consumed_losses(report));
+        caption.lead = lead.to_string();
     }
     let diagram = result_diagram(report, report.figures.first());
     svg_file(&caption.around(diagram.unwrap_or_else(nothing), language))
@@ -52,11 +56,13 @@ pub(super) fn caption(
     let details = metadata
         .into_iter()
         .map(|(name, it)| format!("{name}: {it}"));
-    let notes = summary.branches.iter().chain(&summary.conditions);
     Caption {
         title,
         details: details.collect(),
-        assumptions: notes.map(Sentence::to_string).collect(),
+        assumptions: assumptions_of(summary)
+            .iter()
+            .map(Sentence::to_string)
+            .collect(),
         ..advice(summary, language)
     }
 }

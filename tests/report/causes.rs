@@ -87,7 +87,14 @@ fn the_title_names_the_harms_that_have_no_count() {
         title(&page).ends_with("120 more at risk; 7 groups without offsets"),
         "{page}"
     );
-    assert!(page.contains("| at least 178 duplicates |"), "{page}");
+    assert!(
+        page.contains("| These groups receive every message again |"),
+        "{page}"
+    );
+    assert!(
+        page.contains(". Also, 7 groups would repeat or skip their messages.\n"),
+        "{page}"
+    );
     assert!(!page.contains("The same applies"), "{page}");
 }
 
@@ -97,7 +104,7 @@ fn the_appendix_gives_no_order_about_what_an_all_clear_leaves_alone() {
     let report = written(&store, "report", "report.md");
     let (page, appendix) = report.split_once("# Appendix").unwrap();
     assert!(
-        page.contains("unrelated to this stop: Messages were deleted"),
+        page.contains("Unrelated to this stop, and without a step here: Retention deleted"),
         "{page}"
     );
     assert!(appendix.contains("Retention deleted"), "{appendix}");
@@ -147,11 +154,123 @@ fn the_repaired_picture_names_fillers_beside_the_damage_that_remains() {
     let store = with_history();
     zero_recent_page(&store);
     let svg = written(&store, "report", "picture.svg");
-    assert!(svg.contains(">fillers, and 484 B damaged<"), "{svg}");
+    assert!(
+        svg.contains(">fillers, beside damage that startup keeps<"),
+        "{svg}"
+    );
+    assert!(svg.contains("data-paint=\"filler\""), "{svg}");
 }
 
 #[test]
 fn the_axis_has_offsets_where_recovery_reads_no_message() {
     let svg = written(&with_history(), "report", "picture.svg");
     assert!(svg.matches("class=\"tick\"").count() >= 3, "{svg}");
+}
+
+#[test]
+fn the_queue_count_of_one_topic_is_not_advised_for_the_others() {
+    let store = with_history();
+    empty_with_backup(&store, "topics.json");
+    let text = screen(&store.with("--backup none"));
+    assert!(text.contains("with the values in their commands"), "{text}");
+}
+
+#[test]
+fn a_missing_segment_and_a_missing_partition_each_keep_their_advice() {
+    let store = aged("kafka-strays", 0).with("--replicas 1");
+    fs::remove_file(store.store.join("d2/orders-0/00000000000000002863.log")).unwrap();
+    fs::remove_dir_all(store.store.join("d1/sized-0")).unwrap();
+    let page = first_page(&store.with("--no-redact"));
+    for words in [
+        "is missing. The partition sized-0 has no directory",
+        "take the steps below, then start the broker",
+        "Without the steps, 1 partition would be missing (sized-0)",
+        "For orders-0, this advice assumes that you have nothing to restore from",
+    ] {
+        assert!(page.contains(words), "{words}: {page}");
+    }
+}
+
+#[test]
+fn the_picture_counts_the_losses_that_a_compacted_log_cannot_list() {
+    let store = aged("kafka-strays", 0).with("--replicas 1");
+    let log = store.store.join("d2/state-0/00000000000000000000.log");
+    overwrite(&log, 4096, &[0; 4096]);
+    let [now, after] = stated_losses(&store);
+    assert!(after > 0);
+    let svg = written(&store, "report", "picture.svg");
+    let (unrepaired, repaired) = svg.rsplit_once(">After the repair<").unwrap();
+    assert!(unrepaired.contains(&format!(">≥{now}<")), "{svg}");
+    assert!(repaired.contains(&format!(">≥{after}<")), "{svg}");
+}
+
+#[test]
+fn the_impact_says_if_the_lost_messages_were_consumed() {
+    let store = with_history();
+    zero_recent_page(&store);
+    let consumed = &json(&store, "recover")["losses"]["consumed"];
+    let words = format!("has already consumed {consumed} of the 131 messages");
+    for name in ["report.md", "picture.svg"] {
+        let text = written(&store, "report", name);
+        assert!(text.contains(&words), "{words}: {text}");
+    }
+}
+
+#[test]
+fn a_failing_startup_names_its_directory_and_the_newest_truncated_record() {
+    let store = aged("kafka-strays", 0).with("--replicas 1");
+    let checkpoint = store.store.join("d1/recovery-point-offset-checkpoint");
+    overwrite(&checkpoint, 0, &[0; 64]);
+    let newest = |store: &Scratch| {
+        let text = screen(store);
+        let (_, rest) = text.split_once("newest stored record is from").unwrap();
+        rest.split_once("UTC").unwrap().0.to_owned()
+    };
+    let before = newest(&store);
+    let newest_segment = store.store.join("d1/graves-0/00000000000000000667.log");
+    overwrite(&newest_segment, 64, &[0; 8]);
+    assert_eq!(newest(&store), before);
+    assert!(screen(&store).contains("takes the log directory d1 offline"));
+    let svg = written(&store, "report", "picture.svg");
+    assert!(svg.contains("checkpoint: Startup fails<"), "{svg}");
+}
+
+#[test]
+fn a_missing_segment_without_a_count_has_a_step_and_a_place() {
+    let store = aged("kafka-strays", 0).with("--replicas 1");
+    let segment = "txstate-0/00000000000000001353.log";
+    fs::remove_file(store.store.join("d1").join(segment)).unwrap();
+    let text = screen(&store);
+    assert!(text.contains(&format!("1. Restore {segment} ")), "{text}");
+    let svg = written(&store, "report", "picture.svg");
+    assert!(
+        svg.contains("pin-stem") && !svg.contains(">Elsewhere<"),
+        "{svg}"
+    );
+}
+
+#[test]
+fn an_empty_file_is_not_blamed_for_what_a_host_crash_does() {
+    let store = with_history();
+    empty_with_backup(&store, "delayOffset.json");
+    let page = first_page(&store);
+    assert!(
+        page.contains("Stop the consumers that kept running"),
+        "{page}"
+    );
+    assert!(
+        !page.contains("are skipped") && !title(&page).contains("skip"),
+        "{page}"
+    );
+}
+
+#[test]
+fn the_side_effects_of_the_repair_are_warnings() {
+    let store = with_history();
+    zero_recent_page(&store);
+    let page = first_page(&store);
+    let (warnings, assumptions) = page.split_once("## Assumptions").unwrap();
+    assert!(warnings.contains("their body is unusable"), "{page}");
+    assert!(warnings.matches("delivered twice").count() == 1, "{page}");
+    assert!(!assumptions.contains("filler"), "{page}");
 }

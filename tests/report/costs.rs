@@ -168,6 +168,6 @@ fn files_that_must_be_deleted_are_one_cause_and_need_no_restore() {
 #[test]
 fn a_warning_says_if_its_count_does_not_hold_after_the_repair() {
     let text = first_page(&operation("rocketmq-nine-topics-lost", ""));
-    let warning = "- If you start now: 58 timed messages will be delivered twice.";
+    let warning = "- 70 messages will be delivered twice, or 72 after the steps.";
     assert!(text.contains(warning), "{text}");
 }

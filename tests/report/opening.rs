@@ -36,6 +36,7 @@ fn stuck_consumers_are_named_although_no_message_is_lost() {
         &[
             "its log is damaged",
             "__transaction_state-1/00000000000000000178.log has 4 KiB of zeros",
+            "producer name-33 will be blocked",
             "consumers would get stuck",
             "repair the store before startup",
         ],
@@ -48,7 +49,8 @@ fn the_assumption_that_decides_the_remedy_is_named() {
         &Scratch::unpack("advice/all_clear/rocketmq-several-damages"),
         &[
             "its log is damaged",
-            "has 4 KiB of zeros",
+            "from the message at offset 2179028",
+            "from the message at offset 2280933",
             "369 messages would be lost",
             "saves 351 and leaves 18 messages lost",
             "this node has the only copy",
@@ -63,6 +65,7 @@ fn a_failed_startup_does_not_hide_the_losses() {
         &[
             "A Kafka broker crashed",
             "partition.metadata",
+            "has 8 KiB of zeros",
             "startup would fail, and at least 493 records would be lost",
             "saves 323 and leaves at least 170 records lost",
         ],

@@ -33,10 +33,7 @@ pub(super) fn advice_conditions(context: &SummaryContext<'_>) -> Vec<Sentence> {
         let has_step = steps.any(|step| step.is_for(FindingRole::NeedsLeader));
         let is_said = |note: &Finding| has_step && note.is(FindingRole::NeedsLeader);
         conditions.extend(conditions_except(plan, language, is_said));
-        conditions.extend(price_of_repair(
-            context,
-            context.applied_plan().unwrap_or(plan),
-        ));
+        conditions.extend(price_of_repair(context, keys::EFFECT_FILLERS_SHORT));
         if plan.expect.unexamined_bytes > 0 {
             let facts = facts! { bytes = plan.expect.unexamined_bytes };
             conditions.push(context.sentence(keys::ADVICE_UNEXAMINED, &facts));
@@ -78,8 +75,11 @@ fn other_repairs(context: &SummaryContext<'_>) -> Vec<Sentence> {
     unverified.into_iter().chain(no_rebuild).collect()
 }
 
-/// Names the side effects that are worse after `plan` than if the store is started as it is.
-fn price_of_repair(context: &SummaryContext<'_>, plan: &Plan) -> Option<Sentence> {
+/// Names the side effects that are worse after the repair than if the store is started as it is.
+/// `fillers_key` is the text for the fillers.
+pub(super) fn price_of_repair(context: &SummaryContext<'_>, fillers_key: &str) -> Option<Sentence> {
+    let advised = context.advised_plan()?;
+    let plan = context.applied_plan().unwrap_or(advised);
     let effects = [
         (Harm::EarlyDelivery, keys::EFFECT_DELIVERED_EARLY),
         (Harm::ShiftedOffsets, keys::EFFECT_OFFSETS_SHIFTED),
@@ -91,8 +91,7 @@ fn price_of_repair(context: &SummaryContext<'_>, plan: &Plan) -> Option<Sentence
     };
     let fillers = |plan: &Plan| plan.expect.effects.map_or(0, |effects| effects.fillers);
     let new_fillers = fillers(plan).saturating_sub(context.unrepaired.map_or(0, fillers));
-    let of_fillers =
-        (new_fillers > 0).then(|| context.count_sentence(keys::EFFECT_FILLERS_SHORT, new_fillers));
+    let of_fillers = (new_fillers > 0).then(|| context.count_sentence(fillers_key, new_fillers));
     let effects = join_sentences(effects.into_iter().filter_map(describe).chain(of_fillers))?;
     Some(context.text(keys::SUMMARY_AFTER_REPAIR).then(effects))
 }

@@ -28,7 +28,7 @@ pub(super) fn describe(context: &SummaryContext<'_>) -> Option<Sentence> {
     join_sentences([unconsumed, next_crash, redelivered].into_iter().flatten())
 }
 
-fn redeliveries(context: &SummaryContext<'_>, is_in_headline: bool) -> Option<Sentence> {
+pub(super) fn redeliveries(context: &SummaryContext<'_>, is_in_headline: bool) -> Option<Sentence> {
     let diagnosis = context.diagnosis;
     let now = diagnosis.as_it_is().map_or(0, Ledger::redelivered);
     let after = (diagnosis.advised().map(Ledger::redelivered))

@@ -2,9 +2,11 @@
 //! one sentence each.
 
 use super::cause::describe_cause;
-use super::headline::earlier_loss;
+use super::conditions::price_of_repair;
+use super::headline::{earlier_loss, further_harms};
+use super::problems::listed_causes;
 use super::steps::describe_steps;
-use super::{Diagnosed, Invocation, SummaryContext, basis, uncounted};
+use super::{Diagnosed, Invocation, SummaryContext, basis, further_costs, uncounted};
 use crate::advice::{AdvisedStep, Consequence, Headline, Objection, Problem, StepKind};
 use crate::collections::Order;
 use crate::facts;
@@ -27,7 +29,17 @@ pub(crate) struct Incident {
     pub worst_harm: Option<String>,
     /// The harms that no count of lost messages includes, each in a few words.
     pub uncounted_harms: Vec<String>,
+    /// The same harms as a sentence that follows such a count. It may be empty.
+    pub further_harms: Sentence,
     pub has_several_harms: bool,
+    /// True if consumers receive more messages again than are counted.
+    pub repeats_more: bool,
+    /// All redeliveries, if the steps change their number.
+    pub redeliveries: Option<Sentence>,
+    /// The side effects of the repair, of which the applications' owners must be warned.
+    pub side_effects: Option<Sentence>,
+    /// The condition of the summary that has a short form of them.
+    pub price_of_repair: Option<Sentence>,
     /// The messages that the steps save. A repair can restore a damaged one.
     pub saved_messages: u64,
     /// True if the main problem is what an earlier startup has lost.
@@ -50,7 +62,12 @@ impl Diagnosed<'_> {
                 .into_iter()
                 .map(|(_, label)| label)
                 .collect(),
+            further_harms: further_harms(context, keys::SUMMARY_FURTHER_HARMS),
             has_several_harms: harms.len() > 1,
+            repeats_more: self.diagnosis.has_uncounted_redeliveries(),
+            redeliveries: redeliveries(context),
+            side_effects: price_of_repair(context, keys::EFFECT_FILLERS),
+            price_of_repair: price_of_repair(context, keys::EFFECT_FILLERS_SHORT),
             saved_messages: self.diagnosis.saved_messages(),
             has_earlier_loss: opens_with_earlier_loss(context),
             loses_nothing: harms.is_empty()
@@ -85,6 +102,15 @@ impl Diagnosed<'_> {
     }
 }
 
+/// Counts the redeliveries without and with the steps, if the two differ and are complete.
+fn redeliveries(context: &SummaryContext<'_>) -> Option<Sentence> {
+    let diagnosis = context.diagnosis;
+    let (now, after) = diagnosis.as_it_is().zip(diagnosis.advised())?;
+    let differs = now.redelivered() != after.redelivered();
+    further_costs::redeliveries(context, false)
+        .filter(|_| differs && !diagnosis.has_uncounted_redeliveries())
+}
+
 /// Says how the broker stopped, and what its most serious problem is.
 fn cause(context: &SummaryContext<'_>) -> Sentence {
     let outcome = context.outcome;
@@ -113,7 +139,8 @@ fn cause(context: &SummaryContext<'_>) -> Sentence {
     match faults.into_iter().chain(downtime).next() {
         Some(problem) => context
             .sentence(kind_of_cause(problem), &facts)
-            .then(describe_cause(context, problem).first_sentence()),
+            .then(describe_cause(context, problem).first_sentence())
+            .then(second_cause(context)),
         None if context.diagnosis.action() == AdvisedAction::Unknown => {
             context.sentence(keys::INCIDENT_CAUSE_UNKNOWN, &facts)
         }
@@ -126,6 +153,19 @@ fn cause(context: &SummaryContext<'_>) -> Sentence {
         }
         None => context.sentence(keys::INCIDENT_CAUSE_NONE, &facts),
     }
+}
+
+/// Names the next fault, whose harm would otherwise seem to come from the first.
+fn second_cause(context: &SummaryContext<'_>) -> Sentence {
+    let mut faults = listed_causes(context)
+        .into_iter()
+        .filter(|it| !it.is_downtime);
+    let second = faults
+        .nth(1)
+        .filter(|_| earlier_loss_beside_cause(context).is_empty());
+    second
+        .map(|it| it.brief.first_sentence())
+        .unwrap_or_default()
 }
 
 /// Says what an earlier startup has lost, unless that is the cause with which the report opens.
@@ -294,7 +334,17 @@ fn remedy(context: &SummaryContext<'_>) -> Sentence {
         (_, Headline::Start(Objection::NoLog)) => context.text(keys::INCIDENT_CHECK_VOLUME),
         (_, Headline::StartAfterTruncation) => context.text(keys::INCIDENT_RESEND),
         _ if diagnosis.exports_all_losses() => context.text(keys::INCIDENT_EXPORT_INTACT),
-        _ if context.lost_user_message_count() > 0 => context.text(keys::INCIDENT_RESEND),
+        _ if context.lost_user_message_count() > 0 => {
+            let mut before = diagnosis
+                .steps()
+                .iter()
+                .take_while(|it| !it.starts_broker());
+            let mut facts = facts! {};
+            if before.any(is_by_hand) {
+                facts.extend(facts! { first = context.language.text(keys::INCIDENT_STEPS_FIRST) });
+            }
+            context.sentence(keys::INCIDENT_RESEND, &facts)
+        }
         (_, Headline::AllClear(_)) if diagnosis.steps().iter().all(AdvisedStep::starts_broker) => {
             context.text(keys::INCIDENT_NO_STEP)
         }
@@ -320,7 +370,11 @@ fn repair(context: &SummaryContext<'_>) -> Sentence {
     let is_manual =
         |remedy: &Remedy| remedy.finding().is_some() || matches!(remedy, Remedy::Settings { .. });
     let is_by_hand = |step: &AdvisedStep| {
-        applies(step, is_manual) || matches!(step.kind, StepKind::AfterStartup(_))
+        applies(step, is_manual)
+            || matches!(
+                step.kind,
+                StepKind::AfterStartup(_) | StepKind::ChooseFirstOffsets
+            )
     };
     if diagnosis.steps().iter().any(is_by_hand) {
         facts.extend(facts! { more = context.language.text(keys::INCIDENT_OTHER_STEPS) });
