@@ -87,6 +87,15 @@ impl Diagnosis {
         if is_past_loss(problems, now.as_ref()) {
             return [Consequence::AlreadyLost, Consequence::AlreadyLost];
         }
+        let hidden = self.hidden_losses(problems.iter().copied());
+        let now = now.or_else(|| {
+            let mut least = Cost {
+                is_lower_bound: true,
+                ..Cost::default()
+            };
+            least.add_harm(Harm::LostMessages, hidden);
+            (hidden > 0).then_some(least)
+        });
         let harms_now = self.harms_as_it_is(problems, now.as_ref());
         let is_harmless = harms_now.is_empty();
         let is_of_input = problems
@@ -144,6 +153,20 @@ impl Diagnosis {
             }
         };
         [as_it_is, after_steps]
+    }
+
+    /// Counts the messages that faults of the logs have destroyed, if a failure ends the startup
+    /// before them. Only the startup after the repair finds those.
+    pub(crate) fn hidden_losses<'p>(&self, problems: impl IntoIterator<Item = &'p Problem>) -> u64 {
+        let fails = matches!(self.end, EndKind::Refused | EndKind::Hangs);
+        let is_hidden = |it: &&Problem| fails && it.as_it_is.is_none() && it.is_log_fault();
+        let costs = problems
+            .into_iter()
+            .filter(is_hidden)
+            .flat_map(|it| &it.advised);
+        costs
+            .map(|cost| cost.of(Harm::LostMessages))
+            .fold(0, u64::saturating_add)
     }
 
     /// Returns true if the store must first be rearranged, which no plan has simulated.

@@ -159,7 +159,8 @@ pub(super) fn title(report: &ReportContext<'_>) -> String {
     let losses = outcome.losses.unwrap_or_default();
     let intact = losses.intact_lost_user_messages();
     let intact = intact.max(report.incident.saved_messages).min(summary.lost);
-    let destroyed = summary.lost.saturating_sub(intact);
+    let hidden = report.incident.hidden_losses;
+    let destroyed = summary.lost.saturating_sub(intact).max(hidden);
     let cost = match (outcome.end.kind, destroyed, intact) {
         (EndKind::Unreadable, ..) => keys::REPORT_COST_UNKNOWN,
         (EndKind::Refused | EndKind::Hangs, ..) => keys::REPORT_COST_DOWN,
@@ -188,12 +189,10 @@ pub(super) fn title(report: &ReportContext<'_>) -> String {
             .chain(uncounted)
             .collect(),
     };
-    if cost == keys::REPORT_COST_DOWN && destroyed > 0 && outcome.truncates_before_failing() {
-        costs.push(
-            report
-                .sentence(keys::REPORT_COST_DESTROYED, &facts)
-                .to_string(),
-        );
+    let knows_losses = hidden > 0 || outcome.truncates_before_failing();
+    if cost == keys::REPORT_COST_DOWN && knows_losses && destroyed > 0 {
+        let destroyed = report.sentence(keys::REPORT_COST_DESTROYED, &facts);
+        costs.push(destroyed.to_string());
     }
     let day = last_write(report).map(|time| report.language.day(time, true));
     let key = match outcome.shows_crash() {
@@ -336,10 +335,8 @@ fn impact(report: &ReportContext<'_>, summary: &Summary) -> Option<Sentence> {
 
 /// Says how many of the lost messages the consumers already have, which limits the harm.
 pub(super) fn consumed_losses(report: &ReportContext<'_>) -> Sentence {
-    let (consumed, lost) = (
-        report.outcome.losses.unwrap_or_default().consumed,
-        report.summary.lost,
-    );
+    let consumed = report.outcome.losses.unwrap_or_default().consumed;
+    let lost = report.summary.lost;
     let key = match consumed {
         _ if consumed == 0 || consumed > lost => return Sentence::default(),
         _ if consumed == lost && !report.summary.is_lower_bound => keys::REPORT_IMPACT_ALL_CONSUMED,

@@ -274,3 +274,62 @@ fn the_side_effects_of_the_repair_are_warnings() {
     assert!(warnings.matches("delivered twice").count() == 1, "{page}");
     assert!(!assumptions.contains("filler"), "{page}");
 }
+
+#[test]
+fn a_failing_startup_does_not_charge_earlier_damage_to_the_repair() {
+    let store = aged("kafka-strays", 0).with("--replicas 1");
+    let checkpoint = store.store.join("d1/recovery-point-offset-checkpoint");
+    overwrite(&checkpoint, 0, &[0; 64]);
+    fs::remove_file(store.store.join("d2/orders-0/00000000000000002863.log")).unwrap();
+    let page = first_page(&store);
+    assert!(
+        title(&page).ends_with("214 records damaged or missing"),
+        "{page}"
+    );
+    assert!(page.contains("| at least 214 lost | 214 lost |"), "{page}");
+    assert!(written(&store, "report", "picture.svg").contains(">≥214<"));
+}
+
+#[test]
+fn consumed_records_are_not_sent_again() {
+    let store = aged("kafka-strays", 0).with("--replicas 1");
+    fs::remove_file(store.store.join("d2/ledger-0/00000000000000000812.log")).unwrap();
+    let page = first_page(&store);
+    assert!(
+        page.contains("1. List what is lost. Every known group has consumed it"),
+        "{page}"
+    );
+    assert!(!page.contains("them sent again"), "{page}");
+}
+
+#[test]
+fn retention_is_not_blamed_for_a_queue_without_files() {
+    let store = with_history();
+    fs::remove_dir_all(store.store.join("consumequeue/Orders")).unwrap();
+    let is_cleaned = |it: &&serde_json::Value| it["id"] == "positions-cleaned";
+    let answer = json(&store, "recover");
+    let mut findings = answer["findings"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .filter(is_cleaned);
+    assert!(findings.all(|it| {
+        !it["facts"]["queue"]
+            .as_str()
+            .unwrap()
+            .starts_with("Orders/")
+    }));
+    assert!(stated_losses(&store)[0] > 0);
+}
+
+#[test]
+fn a_replay_of_every_message_is_not_given_a_small_total() {
+    let store = with_history();
+    empty_with_backup(&store, "delayOffset.json");
+    empty_with_backup(&store, "consumerOffset.json");
+    let text = screen(&store);
+    assert!(
+        text.contains("of those.") && !text.contains("reduces that"),
+        "{text}"
+    );
+}

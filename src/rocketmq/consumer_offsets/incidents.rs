@@ -21,7 +21,7 @@ use crate::rocketmq::format::auxiliary::AuxiliaryStore;
 use crate::rocketmq::format::{fastjson, layout, topics};
 use crate::rocketmq::history::{History, may_have_joined_late};
 use crate::rocketmq::ids;
-use crate::rocketmq::open::parts::{is_config_lost, is_queue_unknown};
+use crate::rocketmq::open::parts::{is_config_lost, is_queue_unknown, lacks_queue};
 use crate::rocketmq::options::DOUBLE_WRITE;
 use crate::rocketmq::startup::metadata::config::{self, LoadedConfig};
 use crate::rocketmq::startup::metadata::config_in_rocksdb::has_metadata_database;
@@ -191,7 +191,7 @@ fn committed_offset_findings(
     }
     // The rows of a group are adjacent, because the offset table is sorted by group.
     for group_rows in offsets.groups.chunk_by(|a, b| a.group == b.group) {
-        report_offsets_below_minimum(running, group_rows, &location, &mut findings)?;
+        report_offsets_below_minimum(original, running, group_rows, &location, &mut findings)?;
         let (stale, live): (Vec<_>, Vec<_>) = group_rows
             .iter()
             .partition(|row| is_of_retired_queue(row) || has_joined_late && is_unseen(row));
@@ -525,8 +525,9 @@ fn queue_of_row<'q>(queues: &'q [QueueEnds], row: &GroupProgress) -> Option<&'q 
 }
 
 /// Reports the committed offsets of one group that are below the minimum of their queue, because
-/// retention has deleted unread messages.
+/// retention has deleted unread messages. A queue without files has its minimum from the recovery.
 fn report_offsets_below_minimum(
+    original: &Store,
     running: &RunningBroker<'_>,
     group_rows: &[GroupProgress],
     location: &Location,
@@ -535,6 +536,7 @@ fn report_offsets_below_minimum(
     let rows: Vec<&GroupProgress> = group_rows
         .iter()
         .filter(|row| is_below_minimum(row))
+        .filter(|row| !lacks_queue(original, &format!("{}/{}", row.topic, row.queue_id)))
         .collect();
     let skipped = |row: &GroupProgress| row.next.skipped.map_or(0, |span| span.messages);
     let Some(worst) = rows.iter().max_by_key(|row| skipped(row)) else {

@@ -110,7 +110,8 @@ pub(crate) fn is_about_unknown_queue(store: &Store, finding: &Finding) -> bool {
     store.has_loose_queues && finding.hazard.is_some() && finding.scopes.iter().any(is_unknown)
 }
 
-fn lacks_queue(store: &Store, label: &str) -> bool {
+/// Returns true if the store has no directory for the queue `TOPIC/ID`.
+pub(crate) fn lacks_queue(store: &Store, label: &str) -> bool {
     !store.is_dir(&layout::consume_queue_dir().join(label))
 }
 

@@ -26,12 +26,16 @@ pub struct Pin {
     pub(crate) harm: Option<String>,
 }
 
-/// The least number of records that a problem loses in a partition whose files cannot list all.
+/// The least number of records that a problem loses in a partition, if they cannot all be listed.
+/// The log may be compacted, or a failure may end the startup before it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct LeastLoss {
     pub log: String,
     pub lost: u64,
+    /// It is 0 if the losses after the repair can be listed.
     pub after_repair: u64,
+    /// The offsets of a fault that the startup does not reach.
+    pub offsets: Option<(i64, i64)>,
 }
 
 /// One place of a problem.
@@ -83,9 +87,10 @@ impl Pin {
             },
             least_losses: Vec::from_iter(pin.least_losses.iter().map(|it| LeastLoss {
                 lost: it.after_repair,
+                offsets: None,
                 ..it.clone()
             })),
-            harm: None,
+            harm: pin.harm.clone().filter(|_| !pin.is_repaired),
             ..pin.clone()
         };
         shown.map(repaired).collect()
@@ -142,6 +147,14 @@ impl<'p> Pins<'p> {
     pub(super) fn least_loss_in(self, log: &str) -> u64 {
         let losses = self.all.iter().map(|pin| pin.least_loss_in(log));
         losses.fold(0, u64::saturating_add)
+    }
+
+    /// Yields the offsets of the faults in `log` that a failing startup does not reach.
+    pub(super) fn hidden_faults_in(self, log: &str) -> impl Iterator<Item = (i64, i64)> {
+        let losses = self.all.iter().flat_map(|pin| &pin.least_losses);
+        losses
+            .filter(move |it| it.log == log)
+            .filter_map(|it| it.offsets)
     }
 
     /// Yields every site with its pin.

@@ -143,7 +143,11 @@ pub(super) fn describe_consequences(context: &SummaryContext<'_>, problem: &Prob
 
 /// Returns true if the steps repair the store, and nothing of the finding's harm remains: the plan
 /// counts none, and no other step deals with it.
-fn is_prevented(context: &SummaryContext<'_>, problem: &Problem, finding: &Finding) -> bool {
+pub(super) fn is_prevented(
+    context: &SummaryContext<'_>,
+    problem: &Problem,
+    finding: &Finding,
+) -> bool {
     let problems = context.diagnosis.problems().iter();
     let mut of_steps = problems
         .flat_map(|it| &it.remedies)

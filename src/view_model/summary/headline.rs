@@ -1,5 +1,6 @@
 //! Words the first line of a summary, and gives it a colour.
 
+use super::cause::is_prevented;
 use super::{SummaryContext, uncounted};
 use crate::advice::{AdvisedStep, AllClear, Headline, Ledger, Objection, RepairEffect, WaitReason};
 use crate::facts;
@@ -490,14 +491,31 @@ fn describe_repair(
             (context.text(keys::SUMMARY_REPAIR_PREVENTS)).then(losses_after_steps(context))
         }
         RepairEffect::LimitsHarm => match remaining_repeats(context, reason) {
+            // The rest would read as a total, although the files cannot show every redelivery.
+            Some(n) if context.diagnosis.has_uncounted_redeliveries() => {
+                let before = context.diagnosis.as_it_is().map_or(0, Ledger::redelivered);
+                context.count_sentence(keys::SUMMARY_REPAIR_PREVENTS_SOME, before.saturating_sub(n))
+            }
             Some(0) => context.text(keys::SUMMARY_REPAIR_PREVENTS),
             Some(n) => context.count_sentence(keys::SUMMARY_REPAIR_REDUCES, n),
-            None if matches!(reason, WaitReason::Harm(Harm::LostMessages, _)) => {
-                context.text(keys::SUMMARY_REPAIR_LIMITS_LOSS)
-            }
-            None => context.text(keys::SUMMARY_REPAIR_LIMITS),
+            None => further_harm_of_repair(context, reason),
         },
     }
+}
+
+/// Says why to repair a store although the harm that the headline names remains.
+fn further_harm_of_repair(context: &SummaryContext<'_>, reason: WaitReason) -> Sentence {
+    let prevents_skips = context.diagnosis.problems().iter().any(|problem| {
+        let mut findings = problem.findings.iter();
+        findings.any(|it| it.harm() == Some(Harm::Skipped) && is_prevented(context, problem, it))
+    });
+    let is_loss = matches!(reason, WaitReason::Harm(Harm::LostMessages, _));
+    context.text(match (is_loss, prevents_skips) {
+        (true, true) => keys::SUMMARY_REPAIR_LIMITS_LOSS_SKIPS,
+        (true, false) => keys::SUMMARY_REPAIR_LIMITS_LOSS,
+        (false, true) => keys::SUMMARY_REPAIR_LIMITS_SKIPS,
+        (false, false) => keys::SUMMARY_REPAIR_LIMITS,
+    })
 }
 
 /// Says what happens if the broker is started without the steps.

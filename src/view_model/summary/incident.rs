@@ -5,7 +5,7 @@ use super::cause::describe_cause;
 use super::conditions::price_of_repair;
 use super::headline::{earlier_loss, further_harms};
 use super::problems::listed_causes;
-use super::steps::describe_steps;
+use super::steps::{describe_steps, leaves_only_consumed_losses};
 use super::{Diagnosed, Invocation, SummaryContext, basis, further_costs, uncounted};
 use crate::advice::{AdvisedStep, Consequence, Headline, Objection, Problem, StepKind};
 use crate::collections::Order;
@@ -40,6 +40,8 @@ pub(crate) struct Incident {
     pub side_effects: Option<Sentence>,
     /// The condition of the summary that has a short form of them.
     pub price_of_repair: Option<Sentence>,
+    /// The destroyed messages that only the startup after the repair reaches.
+    pub hidden_losses: u64,
     /// The messages that the steps save. A repair can restore a damaged one.
     pub saved_messages: u64,
     /// True if the main problem is what an earlier startup has lost.
@@ -68,6 +70,7 @@ impl Diagnosed<'_> {
             redeliveries: redeliveries(context),
             side_effects: price_of_repair(context, keys::EFFECT_FILLERS),
             price_of_repair: price_of_repair(context, keys::EFFECT_FILLERS_SHORT),
+            hidden_losses: self.diagnosis.hidden_losses(self.diagnosis.problems()),
             saved_messages: self.diagnosis.saved_messages(),
             has_earlier_loss: opens_with_earlier_loss(context),
             loses_nothing: harms.is_empty()
@@ -334,6 +337,9 @@ fn remedy(context: &SummaryContext<'_>) -> Sentence {
         (_, Headline::Start(Objection::NoLog)) => context.text(keys::INCIDENT_CHECK_VOLUME),
         (_, Headline::StartAfterTruncation) => context.text(keys::INCIDENT_RESEND),
         _ if diagnosis.exports_all_losses() => context.text(keys::INCIDENT_EXPORT_INTACT),
+        _ if leaves_only_consumed_losses(context) && !diagnosis.steps().iter().any(is_by_hand) => {
+            context.text(keys::INCIDENT_START_WITH_CARE)
+        }
         _ if context.lost_user_message_count() > 0 => {
             let mut before = diagnosis
                 .steps()

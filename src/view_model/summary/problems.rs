@@ -6,16 +6,17 @@ use super::cost_labels::{CostLabels, cost_labels, uncertain_costs};
 use super::names::{list_names, mentions, same_applies_to, subject_of};
 use super::sites::{is_retention, site_of};
 use super::{SummaryContext, join_sentences};
+use crate::advice::Consequence;
 use crate::collections::{Order, SortedSet};
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Language, Sentence, keys, numbers};
-use crate::model::Facts;
 use crate::model::effect::Cure;
 use crate::model::finding::FindingRole;
 use crate::model::harm::Harm;
 use crate::model::replay::lane::is_internal_topic;
 use crate::model::result::problem::{CauseKind, Cost, Problem, Remedy, total_costs};
+use crate::model::{Facts, Scope};
 use crate::store::StorePath;
 use crate::view_model::common::name_list::join_names;
 use crate::view_model::diagram::pin::{LeastLoss, Pin};
@@ -171,12 +172,19 @@ pub(super) fn pins(context: &SummaryContext<'_>, causes: &[ListedCause]) -> Vec<
     let pin = |(number, cause): (usize, &ListedCause)| {
         let indexes = cause.problems.iter().take(MAX_SITES);
         let problems = indexes.filter_map(|index| context.diagnosis.problems().get(*index));
+        let own: Vec<_> = problems.clone().collect();
+        let [_, after] = context.diagnosis.consequences(&own);
+        let needs_other_step = matches!(
+            after,
+            Consequence::AvoidedByHand | Consequence::DependsOnRestore
+        );
         Pin {
             number,
             tone: cause.costs.tone,
             harm: cause.costs.as_it_is.first().cloned(),
             expires: problems.clone().any(is_retention),
-            is_repaired: (problems.clone().flat_map(|it| &it.remedies)).any(Remedy::applies_plan),
+            is_repaired: !needs_other_step
+                && (problems.clone().flat_map(|it| &it.remedies)).any(Remedy::applies_plan),
             least_losses: (problems.clone().filter_map(|it| least_loss(context, it))).collect(),
             sites: problems.map(|it| site_of(context, it)).collect(),
         }
@@ -185,16 +193,24 @@ pub(super) fn pins(context: &SummaryContext<'_>, causes: &[ListedCause]) -> Vec<
 }
 
 fn least_loss(context: &SummaryContext<'_>, problem: &Problem) -> Option<LeastLoss> {
-    let costs = [&problem.as_it_is, &problem.advised].map(|cost| {
+    let log = problem
+        .log(context.outcome)
+        .filter(|_| context.outcome.broker.has_partitions())?;
+    let [lost, after_repair] = [&problem.as_it_is, &problem.advised].map(|cost| {
         let cost = cost.as_ref().filter(|cost| cost.is_lower_bound);
         cost.map_or(0, |cost| cost.of(Harm::LostMessages))
     });
-    let log = problem.log(context.outcome)?.as_str().to_owned();
-    let [lost, after_repair] = costs;
-    (costs != [0, 0]).then_some(LeastLoss {
-        log,
+    let hidden = context.diagnosis.hidden_losses([problem]);
+    let offsets = match problem.scope {
+        Scope::LogRange { from, to, .. } if hidden > 0 => Some((from, to)),
+        _ => None,
+    };
+    let lost = lost.max(hidden);
+    (lost > 0 || after_repair > 0).then(|| LeastLoss {
+        log: log.as_str().to_owned(),
         lost,
         after_repair,
+        offsets,
     })
 }
 
@@ -297,6 +313,9 @@ fn describe_cost(
         },
         (Some(cost), _) if rest == Some(0) => (keys::COST_ALL_SAVED, cost),
         (Some(cost), _) => (keys::COST_SOME_SAVED, cost),
+        (None, Some(cost)) if context.diagnosis.hidden_losses(problems.iter().copied()) > 0 => {
+            (keys::COST_EITHER_WAY, cost)
+        }
         (None, Some(cost)) if lost(&cost) > 0 => (keys::COST_AFTER_REPAIR, cost),
         (None, _) => return altered,
     };

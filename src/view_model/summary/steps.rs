@@ -56,6 +56,19 @@ pub(super) fn worded_with_command(
     }
 }
 
+/// Returns true if every group has consumed each message that stays lost, so that producers would
+/// only repeat them, and no step sends an export.
+pub(super) fn leaves_only_consumed_losses(context: &SummaryContext<'_>) -> bool {
+    let losses = Plan::best_local(context.plans).and_then(|plan| plan.expect.losses);
+    let is_complete = context
+        .diagnosis
+        .advised()
+        .is_some_and(|it| !it.is_lower_bound());
+    let mut steps = context.diagnosis.steps().iter();
+    let resends = steps.any(|step| matches!(step.kind, StepKind::Resend));
+    is_complete && !resends && losses.is_some_and(|losses| losses.unconsumed() == Some(0))
+}
+
 fn plain(sentence: Sentence) -> DescribedStep {
     step(sentence, Vec::new(), [])
 }
@@ -229,11 +242,18 @@ impl StepWords<'_> {
     fn list_of_losses(&self) -> DescribedStep {
         let context = self.context;
         let options = self.after_applied_plan(&["--user-messages", "--csv", "> lost.csv"]);
-        if options.contains(&AFTER_REPAIR) {
-            return self.run(keys::FIX_LIST_REMAINING, facts! {}, "losses", &options);
-        }
-        let list = self.run(keys::FIX_LIST_LOSSES, facts! {}, "losses", &options);
+        let key = match (
+            options.contains(&AFTER_REPAIR),
+            leaves_only_consumed_losses(context),
+        ) {
+            (true, true) => keys::FIX_LIST_CONSUMED_REMAINING,
+            (true, false) => keys::FIX_LIST_REMAINING,
+            (false, true) => keys::FIX_LIST_CONSUMED,
+            (false, false) => keys::FIX_LIST_LOSSES,
+        };
+        let list = self.run(key, facts! {}, "losses", &options);
         match context.losses.readable {
+            _ if key != keys::FIX_LIST_LOSSES => list,
             _ if context.diagnosis.action() != AdvisedAction::Start => list,
             _ if context.saved_by_unverified_repair() > 0 => list,
             // Beside a step that repairs something else, "no repair" would read as a contradiction.

@@ -64,6 +64,9 @@ pub(super) fn draw_above_log(canvas: &mut Canvas<'_>) {
 /// as in a compacted log, which only its problem shows.
 pub(super) fn ranges_with_damage(canvas: &Canvas<'_>, log: &PartitionLog<'_>) -> Vec<PaintedRange> {
     let mut ranges = log.painted_ranges(canvas.options.state, canvas.options.is_final);
+    for (from, to) in (canvas.pins.hidden_faults_in(log.name)).filter(|_| canvas.options.is_final) {
+        paint_over(&mut ranges, PaintedRange::new(from, to, DESTROYED));
+    }
     for offset in faults_in(canvas, log.name).filter(|_| canvas.options.is_final) {
         let is_shown = |range: &PaintedRange| {
             range.paint.is_loss() && (range.from..=range.to).contains(&offset)
