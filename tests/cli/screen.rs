@@ -92,7 +92,12 @@ fn a_report_has_a_summary_the_times_of_all_losses_the_source_and_the_errors_of_c
         .collect();
     assert_eq!(
         headings,
-        ["Impact", "Recommendation", "Assumptions and limits"]
+        [
+            "Impact",
+            "Recommendation",
+            "Warnings",
+            "Assumptions and limits"
+        ]
     );
     let words = summary.split_whitespace();
     let words = words

@@ -48,7 +48,8 @@ pub fn add_findings(
     config: &BrokerConfig<'_>,
 ) -> Result<Vec<Finding>, ReadError> {
     let mut items = Vec::new();
-    let mut findings = committed_offset_findings(original, config, running, offsets, &mut items)?;
+    let mut findings =
+        committed_offset_findings(original, outcome, config, running, offsets, &mut items)?;
     add_unparsable_config_findings(&config.files, &mut findings);
     let damaged_logs = config.files.iter().flat_map(|file| &file.damaged_log);
     let damaged_logs: SortedSet<_> = damaged_logs.collect();
@@ -101,6 +102,7 @@ fn add_unparsable_config_findings(files: &[LoadedConfig], findings: &mut Vec<Fin
 /// the backup of the offsets file, the redelivered messages are recorded in `offsets.groups`.
 fn committed_offset_findings(
     original: &Store,
+    outcome: &Outcome,
     config: &BrokerConfig<'_>,
     running: &RunningBroker<'_>,
     offsets: &mut ConsumerOffsets,
@@ -189,9 +191,15 @@ fn committed_offset_findings(
             true,
         );
     }
+    // Such a queue begins where the recovery began, whatever retention has left.
+    let skips_front = outcome.findings.iter().any(|it| it.id == ids::HAZARD_FRONT);
+    let is_partly_rebuilt = |row: &GroupProgress| {
+        skips_front && lacks_queue(original, &format!("{}/{}", row.topic, row.queue_id))
+    };
     // The rows of a group are adjacent, because the offset table is sorted by group.
     for group_rows in offsets.groups.chunk_by(|a, b| a.group == b.group) {
-        report_offsets_below_minimum(original, running, group_rows, &location, &mut findings)?;
+        let of_whole_queues = group_rows.iter().filter(|row| !is_partly_rebuilt(row));
+        report_offsets_below_minimum(running, of_whole_queues, &location, &mut findings)?;
         let (stale, live): (Vec<_>, Vec<_>) = group_rows
             .iter()
             .partition(|row| is_of_retired_queue(row) || has_joined_late && is_unseen(row));
@@ -525,19 +533,14 @@ fn queue_of_row<'q>(queues: &'q [QueueEnds], row: &GroupProgress) -> Option<&'q 
 }
 
 /// Reports the committed offsets of one group that are below the minimum of their queue, because
-/// retention has deleted unread messages. A queue without files has its minimum from the recovery.
-fn report_offsets_below_minimum(
-    original: &Store,
+/// retention has deleted unread messages.
+fn report_offsets_below_minimum<'g>(
     running: &RunningBroker<'_>,
-    group_rows: &[GroupProgress],
+    group_rows: impl Iterator<Item = &'g GroupProgress>,
     location: &Location,
     findings: &mut FindingCollector,
 ) -> Result<(), ReadError> {
-    let rows: Vec<&GroupProgress> = group_rows
-        .iter()
-        .filter(|row| is_below_minimum(row))
-        .filter(|row| !lacks_queue(original, &format!("{}/{}", row.topic, row.queue_id)))
-        .collect();
+    let rows: Vec<&GroupProgress> = group_rows.filter(|row| is_below_minimum(row)).collect();
     let skipped = |row: &GroupProgress| row.next.skipped.map_or(0, |span| span.messages);
     let Some(worst) = rows.iter().max_by_key(|row| skipped(row)) else {
         return Ok(());

@@ -95,13 +95,14 @@ pub(super) fn describe_consequences(context: &SummaryContext<'_>, problem: &Prob
         None => !follows.into_iter().any(|role| finding.is(role)),
     };
     // The broker's own group may be all that the repair is for.
-    let names_further_harm = matches!(
+    let limits_harm = matches!(
         context.diagnosis.headline(),
         Headline::Wait {
             repair: Some(RepairEffect::LimitsHarm),
             ..
         }
     );
+    let names_own_group = limits_harm && problem.findings.iter().all(is_of_brokers_own_group);
     let findings = problem.findings.iter();
     let findings = findings.filter(|finding| {
         finding.is_serious()
@@ -109,7 +110,7 @@ pub(super) fn describe_consequences(context: &SummaryContext<'_>, problem: &Prob
             && !repeats_cause(finding)
             && !problem.is_counted_by_fault(finding)
             && !finding.is(FindingRole::RestartsQueues)
-            && (names_further_harm || !is_of_brokers_own_group(finding))
+            && (names_own_group || !is_of_brokers_own_group(finding))
     });
     let mut seen = SortedSet::new();
     let describe = |first: &Finding| {
