@@ -12,12 +12,14 @@ const MAX_ANALYSES: usize = 4;
 /// The steps after a question with these words do without a backup.
 const WITHOUT_BACKUP: &str = "nothing to restore from";
 /// With one of these, the advice states a loss whose size no file shows.
-const UNCOUNTED_LOSSES: [&str; 7] = [
+const UNCOUNTED_LOSSES: [&str; 9] = [
     "lose at least",
     "loses at least",
-    "esend ",
+    "esend th",
+    "resend its ",
     "earlier startup",
     "start empty",
+    "starts empty",
     "the absent segment",
     "missing from the end of",
 ];
