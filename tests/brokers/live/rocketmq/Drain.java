@@ -266,7 +266,8 @@ final class Drain {
                 PullResult result = reader.pull(queue, "*", offset, count);
                 found = result.getMsgFoundList() == null ? found : result.getMsgFoundList();
                 next = Math.max(next, result.getNextBeginOffset());
-            } catch (Exception error) {
+            } catch (Exception | OutOfMemoryError error) {
+                // The client allocates whatever length it decodes from bytes that are no message.
                 System.out.println("Cannot read " + name(queue) + " at " + offset + ": " + error);
             }
             if (count > 1 && found.size() < next - offset) {
