@@ -65,21 +65,24 @@ impl LostRecords {
             }
             _ => 1,
         };
-        let queue = self.queue_mut(&loss.topic, loss.slot.queue_number());
-        let offset = loss.slot.offset();
-        queue.unidentified = queue.unidentified.saturating_add(unidentified);
-        queue.first_offset = Some(queue.first_offset.map_or(offset, |first| first.min(offset)));
+        let offset = Some(loss.slot.offset());
+        self.add_to_queue(&loss.topic, loss.slot.queue_number(), unidentified, offset);
     }
 
     /// Adds `count` records of a queue whose keys are unknown, such as those that fillers replace.
     pub fn add_unidentified(&mut self, topic: &str, id: i32, count: usize) {
-        let queue = self.queue_mut(topic, id);
-        queue.unidentified = queue.unidentified.saturating_add(count);
+        self.add_to_queue(topic, id, count, None);
     }
 
-    fn queue_mut(&mut self, topic: &str, id: i32) -> &mut QueueLosses {
-        let queues = self.queues.entry(topic.to_owned()).or_default();
-        queues.entry(id).or_default()
+    fn add_to_queue(&mut self, topic: &str, id: i32, unidentified: usize, offset: Option<i64>) {
+        // This runs for every lost message, so it copies only a topic that is new.
+        let queues = match self.queues.get_mut(topic) {
+            Some(queues) => queues,
+            None => self.queues.entry(topic.to_owned()).or_default(),
+        };
+        let queue = queues.entry(id).or_default();
+        queue.unidentified = queue.unidentified.saturating_add(unidentified);
+        queue.first_offset = queue.first_offset.into_iter().chain(offset).min();
     }
 
     /// Notes that the queue of half messages lacks a decided one, whose offset another may share.
