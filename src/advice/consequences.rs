@@ -87,8 +87,8 @@ impl Diagnosis {
         if is_past_loss(problems, now.as_ref()) {
             return [Consequence::AlreadyLost, Consequence::AlreadyLost];
         }
-        let hidden = self.hidden_losses(problems.iter().copied());
         let now = now.or_else(|| {
+            let hidden = self.hidden_losses(problems.iter().copied());
             let mut least = Cost {
                 is_lower_bound: true,
                 ..Cost::default()

@@ -284,6 +284,11 @@ impl<'r> ReportContext<'r> {
             outcome,
             plans: plans.unwrap_or_default(),
         };
+        let summary = diagnosed.summary(
+            &evidence.first_hour,
+            options.language,
+            &Invocation::default(),
+        );
         Self {
             language: options.language,
             evidence,
@@ -291,12 +296,8 @@ impl<'r> ReportContext<'r> {
             repaired: repaired.as_ref(),
             options,
             figures,
-            summary: diagnosed.summary(
-                &evidence.first_hour,
-                options.language,
-                &Invocation::default(),
-            ),
-            incident: diagnosed.incident(options.language),
+            incident: diagnosed.incident(&summary.causes, options.language),
+            summary,
             last: outcome.map.at(&outcome.trace, u32::MAX),
             lost_topics: evidence.lost_topics.clone().unwrap_or_else(from_rows),
         }

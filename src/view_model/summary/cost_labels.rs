@@ -93,7 +93,7 @@ fn own_labels(
         return Vec::new();
     };
     let own = uncounted::of_problems(context, FindingText::HarmLabel, problems.iter().copied());
-    harms.retain(|harm, amount| amount.is_some() || own.iter().all(|(other, _)| other != harm));
+    uncounted::remove_worded(harms, &own);
     own.into_iter().map(|(_, label)| label).collect()
 }
 

@@ -4,7 +4,7 @@
 use super::cause::describe_cause;
 use super::conditions::price_of_repair;
 use super::headline::{earlier_loss, further_harms};
-use super::problems::listed_causes;
+use super::problems::ListedCause;
 use super::steps::{describe_steps, leaves_only_consumed_losses};
 use super::{Diagnosed, Invocation, SummaryContext, basis, further_costs, uncounted};
 use crate::advice::{AdvisedStep, Consequence, Headline, Objection, Problem, StepKind};
@@ -51,12 +51,13 @@ pub(crate) struct Incident {
 }
 
 impl Diagnosed<'_> {
-    pub(crate) fn incident(self, language: Language) -> Incident {
+    /// `causes` are those of the summary in the same language.
+    pub(crate) fn incident(self, causes: &[ListedCause], language: Language) -> Incident {
         let invocation = Invocation::default();
         let context = &SummaryContext::new(self, language, &invocation);
         let harms = harm_clauses(context);
         Incident {
-            cause: cause(context),
+            cause: cause(context, causes),
             harm: harm(context, &harms).then(earlier_loss_beside_cause(context)),
             remedy: remedy(context),
             assumptions: basis::assumptions(context),
@@ -115,7 +116,7 @@ fn redeliveries(context: &SummaryContext<'_>) -> Option<Sentence> {
 }
 
 /// Says how the broker stopped, and what its most serious problem is.
-fn cause(context: &SummaryContext<'_>) -> Sentence {
+fn cause(context: &SummaryContext<'_>, listed: &[ListedCause]) -> Sentence {
     let outcome = context.outcome;
     let stop = if outcome.shows_crash() {
         keys::INCIDENT_CRASH
@@ -143,7 +144,7 @@ fn cause(context: &SummaryContext<'_>) -> Sentence {
         Some(problem) => context
             .sentence(kind_of_cause(problem), &facts)
             .then(describe_cause(context, problem).first_sentence())
-            .then(second_cause(context)),
+            .then(second_cause(context, listed)),
         None if context.diagnosis.action() == AdvisedAction::Unknown => {
             context.sentence(keys::INCIDENT_CAUSE_UNKNOWN, &facts)
         }
@@ -159,15 +160,13 @@ fn cause(context: &SummaryContext<'_>) -> Sentence {
 }
 
 /// Names the next fault, whose harm would otherwise seem to come from the first.
-fn second_cause(context: &SummaryContext<'_>) -> Sentence {
-    let mut faults = listed_causes(context)
-        .into_iter()
-        .filter(|it| !it.is_downtime);
+fn second_cause(context: &SummaryContext<'_>, causes: &[ListedCause]) -> Sentence {
+    let mut faults = causes.iter().filter(|it| !it.is_downtime);
     let second = faults
         .nth(1)
         .filter(|_| earlier_loss_beside_cause(context).is_empty());
     second
-        .map(|it| it.brief.first_sentence())
+        .map(|it| it.brief.clone().first_sentence())
         .unwrap_or_default()
 }
 
@@ -218,7 +217,7 @@ fn harm_clauses(context: &SummaryContext<'_>) -> Vec<(Harm, String)> {
     }
     let mut own = uncounted::of_causes(context, FindingText::HarmClause);
     own.retain(|_| outcome.end.kind == EndKind::Started);
-    harms.retain(|harm, amount| amount.is_some() || own.iter().all(|(other, _)| other != harm));
+    uncounted::remove_worded(&mut harms, &own);
     let describe = |(harm, amount)| Some((harm, harm_clause(context, harm, amount)?));
     let mut clauses: Vec<_> = harms.into_iter().filter_map(describe).chain(own).collect();
     clauses.order_by_key(|(harm, _)| *harm);

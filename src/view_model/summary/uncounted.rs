@@ -2,7 +2,7 @@
 
 use super::SummaryContext;
 use crate::advice::Problem;
-use crate::collections::{Order, SortedSet};
+use crate::collections::{Order, SortedMap, SortedSet};
 use crate::language::FindingText;
 use crate::model::harm::Harm;
 
@@ -27,4 +27,9 @@ pub(super) fn of_problems<'p>(
 pub(super) fn of_causes(context: &SummaryContext<'_>, kind: FindingText) -> Vec<(Harm, String)> {
     let problems = context.diagnosis.problems().iter();
     of_problems(context, kind, problems.filter(|it| it.is_cause()))
+}
+
+/// Removes those `harms` that have no count, and for which the findings have their `own` words.
+pub(super) fn remove_worded(harms: &mut SortedMap<Harm, Option<u64>>, own: &[(Harm, String)]) {
+    harms.retain(|harm, amount| amount.is_some() || own.iter().all(|(other, _)| other != harm));
 }

@@ -159,24 +159,22 @@ fn spread<'p>(pins: impl Iterator<Item = (f64, &'p Pin)>, right: f64) -> Vec<(f6
     placed
 }
 
+/// Names a problem's first site. A summary adds the harm, which its tracks cannot show.
+fn chip_label(canvas: &Canvas<'_>, pin: &Pin) -> Option<String> {
+    let name = &pin.sites.first()?.label;
+    Some(match &pin.harm {
+        Some(harm) if canvas.is_summary && harm != name => {
+            let facts = facts! { name = name, harm = harm };
+            canvas.input.phrase(keys::TRACKS_WITH_HARM, &facts)
+        }
+        _ => name.clone(),
+    })
+}
+
 /// Draws the row with the problems that have no pin yet.
 pub(super) fn draw_other_files(canvas: &mut Canvas<'_>) {
     let unplaced = (canvas.pins.all.iter()).filter(|pin| !canvas.has_placed(pin));
-    let label = |pin: &Pin| {
-        let name = &pin.sites.first()?.label;
-        Some(
-            match pin
-                .harm
-                .as_ref()
-                .filter(|it| canvas.is_summary && *it != name)
-            {
-                Some(harm) => (canvas.input)
-                    .phrase(keys::TRACKS_WITH_HARM, &facts! { name = name, harm = harm }),
-                None => name.clone(),
-            },
-        )
-    };
-    let unplaced = unplaced.filter_map(|pin| Some((pin, label(pin)?)));
+    let unplaced = unplaced.filter_map(|pin| Some((pin, chip_label(canvas, pin)?)));
     let unplaced: Vec<_> = unplaced.collect();
     if unplaced.is_empty() {
         return;
