@@ -23,7 +23,7 @@ const UNCOUNTED_LOSSES: [&str; 9] = [
     "the absent segment",
     "missing from the end of",
 ];
-const STALLS: [&str; 4] = ["stuck", " hang", "will stop", "will block"];
+const STALLS: [&str; 3] = ["stuck", " hang", "will stop"];
 /// Both the step and the probe that needed it have these words.
 const NEW_PRODUCER: &str = "a new transactional.id";
 
@@ -165,4 +165,35 @@ fn run(program: &Path, line: &str, folder: &Path) -> Result<bool> {
     let printed = files::output_with_status(&mut shell, &[0, 1, 2])?;
     fs::write(folder.join(name.unwrap_or_default()), printed)?;
     Ok(name == Some("repair"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::workspace;
+
+    fn texts_in(folder: &Path) -> String {
+        let paths = fs::read_dir(folder).unwrap().map(|it| it.unwrap().path());
+        paths
+            .filter(|path| !path.ends_with("compat"))
+            .map(|path| match path.is_dir() {
+                true => texts_in(&path),
+                false => fs::read_to_string(path).unwrap(),
+            })
+            .collect()
+    }
+
+    /// A reworded text would otherwise change the trials' verdicts without a sign.
+    #[test]
+    fn the_texts_have_every_phrase_that_a_trial_looks_for() {
+        let texts = texts_in(&workspace::root().join("src/language/texts"));
+        let texts = (texts.replace('`', ""))
+            .replace("[[{bound} ]]", "at least ")
+            .replace("{amount}", "at least")
+            .replace("|the absent partitions start}", "");
+        let others = [WITHOUT_BACKUP, NEW_PRODUCER];
+        let phrases = UNCOUNTED_LOSSES.iter().chain(&STALLS).chain(&others);
+        let absent = Vec::from_iter(phrases.filter(|phrase| !texts.contains(**phrase)));
+        assert!(absent.is_empty(), "{absent:?}");
+    }
 }
