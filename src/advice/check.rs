@@ -154,7 +154,7 @@ impl Diagnosis {
         further.order_by_cached_key(|indexes| indexes.iter().min().copied());
         problems.extend(further.into_iter().filter_map(|indexes| {
             let mut problem = problem_of(outcome, findings.get(*indexes.first()?)?);
-            settle_costs(&mut problem, plans);
+            settle_costs(&mut problem, outcome, plans);
             Some((problem, indexes))
         }));
         problems

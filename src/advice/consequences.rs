@@ -1,14 +1,16 @@
 //! Says what some problems lead to as it is, and after the steps. That includes the harms that
 //! their findings state, but that no simulation counts.
 
-use super::{AdvisedStep, Assumption, Diagnosis, Headline, Ledger, Problem, WaitReason};
+use super::{
+    AdvisedStep, Assumption, Diagnosis, Headline, Ledger, Problem, RepairEffect, WaitReason,
+};
 use crate::collections::{SortedMap, SortedSet};
 use crate::model::effect::{ClaimSubject, Cure, Effect, When};
 use crate::model::finding::FindingRole;
 use crate::model::harm::{Harm, HarmClass};
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::outcome::EndKind;
-use crate::model::result::problem::{CauseKind, Cost, Origin, Remedy, total_costs};
+use crate::model::result::problem::{CauseKind, Cost, Origin, Remedy, hidden_losses, total_costs};
 use crate::model::{Finding, history, ids};
 
 /// Each harm, with its amount if that is known.
@@ -88,7 +90,7 @@ impl Diagnosis {
             return [Consequence::AlreadyLost, Consequence::AlreadyLost];
         }
         let now = now.or_else(|| {
-            let hidden = self.hidden_losses(problems.iter().copied());
+            let hidden = hidden_losses(problems.iter().copied());
             let mut least = Cost {
                 is_lower_bound: true,
                 ..Cost::default()
@@ -153,20 +155,6 @@ impl Diagnosis {
             }
         };
         [as_it_is, after_steps]
-    }
-
-    /// Counts the messages that faults of the logs have destroyed, if a failure ends the startup
-    /// before them. Only the startup after the repair finds those.
-    pub(crate) fn hidden_losses<'p>(&self, problems: impl IntoIterator<Item = &'p Problem>) -> u64 {
-        let fails = matches!(self.end, EndKind::Refused | EndKind::Hangs);
-        let is_hidden = |it: &&Problem| fails && it.as_it_is.is_none() && it.is_log_fault();
-        let costs = problems
-            .into_iter()
-            .filter(is_hidden)
-            .flat_map(|it| &it.advised);
-        costs
-            .map(|cost| cost.of(Harm::LostMessages))
-            .fold(0, u64::saturating_add)
     }
 
     /// Returns true if the store must first be rearranged, which no plan has simulated.
@@ -242,8 +230,13 @@ impl Diagnosis {
             Harm::Redelivery,
             Harm::LostIndex,
         ];
+        let of_repair = self.harm_beside_headline().map(|(harm, _)| harm);
         if all.keys().any(|harm| harm.class() < HarmClass::Minor) {
-            all.retain(|harm, _| !minor.contains(harm));
+            all.retain(|harm, _| !minor.contains(harm) || Some(*harm) == of_repair);
+        }
+        // Beside a fault, the key index is left to the warnings.
+        if all.len() > 1 && self.has_fault() && of_repair != Some(Harm::LostIndex) {
+            all.remove(&Harm::LostIndex);
         }
         // The redeliveries say what the loss of the broker's own records means to its users.
         let loses_internal = all.contains_key(&Harm::LostInternal);
@@ -275,6 +268,27 @@ impl Diagnosis {
             worst.entry(harm).or_insert(amount);
         }
         worst
+    }
+
+    /// Returns the worst harm that the repair lessens, and by how much, if it leaves the harm that
+    /// the headline names.
+    pub(crate) fn harm_beside_headline(&self) -> Option<(Harm, u64)> {
+        let Headline::Wait {
+            repair: Some(RepairEffect::LimitsHarm),
+            ..
+        } = self.headline()
+        else {
+            return None;
+        };
+        let harms = self.as_it_is()?.total.harms.keys();
+        harms
+            .map(|harm| {
+                (
+                    *harm,
+                    Ledger::avoided(self.as_it_is(), self.advised(), *harm),
+                )
+            })
+            .find(|(_, avoided)| *avoided > 0)
     }
 
     /// Returns true if retention would delete data that must be kept, and not only what has expired

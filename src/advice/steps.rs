@@ -11,7 +11,7 @@ use crate::model::result::advice::AdvisedAction;
 use crate::model::result::basis::PremiseState;
 use crate::model::result::damage::DamageKind;
 use crate::model::result::plan::{FROM_BACKUP, Plan};
-use crate::model::result::problem::{CauseKind, Problem, Remedy};
+use crate::model::result::problem::{Problem, Remedy};
 use crate::model::{Facts, Finding, Severity, ids};
 use std::slice;
 
@@ -472,15 +472,6 @@ impl Grounds<'_> {
             .any(|it| has(it, FindingRole::MissingMetadata))
         {
             remedies.retain(|it| !has(it, FindingRole::UnknownToMetadata));
-        }
-        // The gap that a missing segment leaves has a remedy of its own.
-        let is_for_gap = |remedy: &Remedy| {
-            let mut problems = self.problems.iter();
-            problems
-                .any(|it| it.cause.kind == CauseKind::MissingFile && it.remedies.contains(remedy))
-        };
-        if self.outcome.broker.has_partitions() {
-            remedies.retain(|it| !(has(it, FindingRole::MissingLogFile) && is_for_gap(it)));
         }
         if self.remedies().any(extends_retention) {
             remedies.retain(|remedy| !remedy.keeps_expired_data());

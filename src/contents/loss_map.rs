@@ -69,6 +69,10 @@ impl LossRanges {
         placed.fold(self.unplaced_user, u64::saturating_add)
     }
 
+    pub(crate) fn has_internal_records(&self) -> bool {
+        self.ranges.iter().any(|range| range.user < range.messages)
+    }
+
     /// Adds a range. Beyond twice `kept` ranges, those with the smallest gaps are merged.
     fn add(&mut self, range: LossRange, kept: usize) {
         self.ranges.push(range);

@@ -172,7 +172,7 @@ redactions! {
         expect, stalls, is_optional
     }
     MissedMessages { group: group, topic: topic; queue_id, messages }
-    Problem { cause, scope, places, findings, as_it_is, advised, remedies; origin, breaks_claim, role }
+    Problem { cause, scope, places, findings, as_it_is, advised, remedies; origin, breaks_claim, hidden_losses, role }
     Cause { facts, first_unserved, rule: keep; kind, damage }
     Cost { topics: topic_counts, queues: queue_counts, harms: keep, destroyed: remove; torn_bytes, is_lower_bound }
     Scope

@@ -10,6 +10,7 @@ use super::open::cluster_image::ClusterImage;
 use super::open::directories::read_offset_checkpoint;
 use super::startup::batches::{BatchReader, read_small_file};
 use super::startup::none_if_thrown;
+use crate::collections::SortedMap;
 use crate::kafka::topics;
 use crate::store::{ReadError, Store, StorePath};
 use std::cell::OnceCell;
@@ -219,13 +220,23 @@ pub(crate) fn recently_deleted_partitions(store: &Store) -> BTreeSet<StorePath> 
         .collect()
 }
 
-/// Returns the partitions that an offset checkpoint lists. A corrupt one lists none.
+/// Returns the high watermark of each partition that the checkpoint lists.
+pub(crate) fn checkpointed_watermarks(store: &Store) -> SortedMap<StorePath, i64> {
+    listed_offsets(store, layout::REPLICATION_OFFSETS).collect()
+}
+
 fn listed_partitions(store: &Store, checkpoint: &str) -> BTreeSet<StorePath> {
+    listed_offsets(store, checkpoint)
+        .map(|(dir, _)| dir)
+        .collect()
+}
+
+/// Yields the partitions of an offset checkpoint with their offsets. A corrupt one lists none.
+fn listed_offsets(store: &Store, checkpoint: &str) -> impl Iterator<Item = (StorePath, i64)> {
     read_offset_checkpoint(store, &StorePath::new(checkpoint))
         .into_iter()
         .flatten()
-        .map(|(topic, partition, _)| StorePath::new(&format!("{topic}-{partition}")))
-        .collect()
+        .map(|(topic, partition, offset)| (StorePath::new(&format!("{topic}-{partition}")), offset))
 }
 
 /// Returns the offset before which compaction may have removed records from the log in `dir`. The

@@ -135,9 +135,15 @@ pub(super) fn describe_finding(finding: &Finding, language: Language) -> Sentenc
 
 /// Describes the first finding of a kind. Without its details, it needs a count of the others.
 fn describe_kind((first, others): (&&Finding, &[&Finding]), language: Language) -> Sentence {
-    let n = others.iter().filter(|it| !it.is_item()).count();
-    let more = (n > 0 && is_unrelated(first))
-        .then(|| language.sentence(keys::CAUSE_MORE_ALIKE, &facts! { n = n }));
+    let others = others.iter().filter(|it| !it.is_item());
+    let n = others.clone().count();
+    let messages = others.map(|it| it.facts.get("messages")?.as_number());
+    let mut facts = facts! { n = n };
+    if let Some(all) = messages.collect::<Option<Vec<_>>>() {
+        facts.extend(facts! { messages = all.into_iter().fold(0, i64::saturating_add) });
+    }
+    let more =
+        (n > 0 && is_unrelated(first)).then(|| language.sentence(keys::CAUSE_MORE_ALIKE, &facts));
     describe_finding(first, language).then(more.unwrap_or_default())
 }
 

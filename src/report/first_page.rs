@@ -76,7 +76,7 @@ pub(super) fn write_first_page(
         document.heading(keys::GROUPS_WARNINGS);
         document.list(warnings);
     }
-    write_assumptions(assumptions(report), document);
+    write_assumptions(assumptions_of(summary), document);
     let notes = [method]
         .into_iter()
         .chain(outcome.shows_crash().then_some(keys::REPORT_COPIED));
@@ -231,13 +231,6 @@ pub(super) fn assumptions_of(summary: &Summary) -> Vec<Sentence> {
     items.cloned().collect()
 }
 
-/// Like [`assumptions_of`], without what the [`warnings`] say.
-pub(super) fn assumptions(report: &ReportContext<'_>) -> Vec<Sentence> {
-    let mut items = assumptions_of(&report.summary);
-    items.retain(|item| Some(item) != report.incident.price_of_repair.as_ref());
-    items
-}
-
 pub(super) fn write_assumptions(items: Vec<Sentence>, document: &mut Document) {
     if !items.is_empty() {
         document.heading(keys::REPORT_ASSUMPTIONS);
@@ -377,12 +370,14 @@ fn describe_affected_topics(report: &ReportContext<'_>, topics: &[LostTopic]) ->
     // Only some destroyed messages have left a time, and one time says nothing about the others.
     let is_one_message = topics.iter().map(|topic| topic.lost).eq([1]);
     let span = storage_span(topics).filter(|(from, to)| from < to || is_one_message);
+    let timeless = (topics.iter().map(|topic| topic.timeless)).fold(0, u64::saturating_add);
     let when = span.map(|(from, to)| {
         let key = match from == to {
             true => keys::REPORT_IMPACT_STORED_AT,
+            false if timeless > 0 => keys::REPORT_IMPACT_OTHERS_STORED,
             false => keys::REPORT_IMPACT_STORED,
         };
-        report.sentence(key, &facts! { from = from, to = to })
+        report.sentence(key, &facts! { from = from, to = to, n = timeless })
     });
     let names = topics.iter().take(MAX_TOPICS);
     let names: Vec<String> = names

@@ -42,6 +42,7 @@ pub(crate) use picture::svg_file;
 pub(crate) use saved_picture::advice as advice_caption;
 
 use crate::advice::Diagnosis;
+use crate::collections::Order;
 use crate::collections::SortedSet;
 use crate::contents::log_records::{LogWindow, WindowRequest};
 use crate::contents::loss_table::{LostTopic, LostTopics};
@@ -55,13 +56,14 @@ use crate::model::replay::map::StoreStateAtStep;
 use crate::model::{Facts, Outcome};
 use crate::store::{ReadError, StorePath};
 use crate::view_model::common::broker_terms::broker_specific_text_key;
-use crate::view_model::summary::{Diagnosed, Incident, Invocation, Summary, edited_notice};
+use crate::view_model::summary::{Diagnosed, Incident, Summary, edited_notice};
 use crate::view_model::{advice, text};
 use consequences::AuthorNotes;
 use document::{Block, Document};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::cell::LazyCell;
+use std::cmp::Reverse;
 
 /// The file format of a report.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -284,11 +286,10 @@ impl<'r> ReportContext<'r> {
             outcome,
             plans: plans.unwrap_or_default(),
         };
-        let summary = diagnosed.summary(
-            &evidence.first_hour,
-            options.language,
-            &Invocation::default(),
-        );
+        let (summary, incident) = diagnosed.incident(&evidence.first_hour, options.language);
+        let mut lost_topics = evidence.lost_topics.clone().unwrap_or_else(from_rows);
+        // A cause lists equal losses by name, and aliases have another order than the real names.
+        lost_topics.order_by_cached_key(|it| (Reverse(it.lost), it.topic.clone()));
         Self {
             language: options.language,
             evidence,
@@ -296,10 +297,10 @@ impl<'r> ReportContext<'r> {
             repaired: repaired.as_ref(),
             options,
             figures,
-            incident: diagnosed.incident(&summary.causes, options.language),
+            incident,
             summary,
             last: outcome.map.at(&outcome.trace, u32::MAX),
-            lost_topics: evidence.lost_topics.clone().unwrap_or_else(from_rows),
+            lost_topics,
         }
     }
 

@@ -98,7 +98,15 @@ fn draw<T>(
     };
     let state = figure.step.map(|step| outcome.map.at(&outcome.trace, step));
     let partition = (figure.partition).and_then(|index| outcome.partitions.get(index));
-    let log = partition.map(|fate| &*fate.name).or(pins.log(&input));
+    // If the problem is an absent partition, the details of another one would only distract.
+    let absent = pins
+        .all
+        .iter()
+        .flat_map(|pin| &pin.sites)
+        .find_map(|site| site.log.as_deref());
+    let log = (partition.map(|fate| &*fate.name))
+        .or(pins.log(&input))
+        .or(absent);
     let mut options = TrackOptions::compact(&input, state.as_ref().unwrap_or(input.last), WIDTH);
     options.is_final = state.is_none();
     options.log = log.unwrap_or(options.log);

@@ -2,7 +2,7 @@
 
 use super::ReportContext;
 use super::first_page::{
-    assumptions, assumptions_of, consumed_losses, metadata_lines, title, warnings, what_was_checked,
+    assumptions_of, consumed_losses, metadata_lines, title, warnings, what_was_checked,
 };
 use super::picture::{result_diagram, svg_file};
 use crate::language::{Language, Sentence, keys};
@@ -20,8 +20,7 @@ pub(super) fn render(report: &ReportContext<'_>) -> String {
     caption.warnings = warnings(report).iter().map(Sentence::to_string).collect();
     let plans = report.evidence.plans.as_deref().unwrap_or_default();
     let unlisted = describe_unlisted_losses(plans, language);
-    let notes = assumptions(report).into_iter().chain(unlisted);
-    caption.assumptions = notes.map(|note| note.to_string()).collect();
+    (caption.assumptions).extend(unlisted.iter().map(Sentence::to_string));
     if summary.causes.is_empty() {
         // The warnings have the costs of any crash.
         caption.problems.clear();

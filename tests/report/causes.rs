@@ -11,7 +11,7 @@ use crate::view_model::missing_values::missing_value;
 use std::fs;
 
 /// A healthy broker of 11 days. The group `g_tmp` was created again, and its retry queue with it.
-fn with_history() -> Scratch {
+pub(super) fn with_history() -> Scratch {
     let mut store = Scratch::unpack("report/rocketmq-group-recreated");
     let conf = store.store.join("opt/conf/broker.conf");
     store.options.push(format!("--conf={}", conf.display()));
@@ -19,17 +19,17 @@ fn with_history() -> Scratch {
     store.with("--broker rocketmq-5.5.1 --at 1794547858768 --replicas 1")
 }
 
-fn after_power_cuts() -> Scratch {
+pub(super) fn after_power_cuts() -> Scratch {
     Scratch::unpack("report/rocketmq-second-power-cut")
         .with("--broker rocketmq-5.5.1 --at 2027-01-02T15:02:58Z")
 }
 
-fn zero_recent_page(store: &Scratch) {
+pub(super) fn zero_recent_page(store: &Scratch) {
     let log = store.store.join("commitlog/00000000000004456448");
     overwrite(&log, 24_576, &[0; 4096]);
 }
 
-fn empty_with_backup(store: &Scratch, name: &str) {
+pub(super) fn empty_with_backup(store: &Scratch, name: &str) {
     for suffix in ["", ".bak"] {
         fs::write(store.store.join(format!("config/{name}{suffix}")), "").unwrap();
     }
@@ -132,7 +132,7 @@ fn a_clean_kafka_store_has_the_time_of_its_last_record() {
 fn a_repair_gets_no_step_against_its_own_effects() {
     let store = after_power_cuts();
     let text = screen(&store);
-    assert!(text.contains("moves checkpoint back"), "{text}");
+    assert!(text.contains("add the missing queue entries"), "{text}");
     for stray in [
         "why dispatch stopped",
         "no script deletes",

@@ -15,3 +15,4 @@ mod redaction;
 mod script;
 #[cfg(unix)]
 mod sharing;
+mod totals;

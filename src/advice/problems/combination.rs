@@ -11,9 +11,10 @@ use crate::model::Scope;
 use crate::model::edit::Edit;
 use crate::model::effect::{ClaimSubject, Cure, When};
 use crate::model::finding::FindingRole;
+use crate::model::harm::Harm;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::plan::Plan;
-use crate::model::result::problem::{Cause, CauseKind, Origin, Problem, Remedy};
+use crate::model::result::problem::{Cause, CauseKind, Cost, Origin, Problem, Remedy};
 use crate::model::{Facts, Finding, Location, Outcome, history, ids};
 use crate::store::StorePath;
 use std::mem::discriminant;
@@ -210,6 +211,19 @@ impl Combination<'_> {
             self.add_side_effect(plan, &helped, effect);
         }
         self.add_files_like_rejected(plan);
+        self.add_unexplained_redeliveries(plan);
+    }
+
+    /// Gives the redeliveries that `plan` leaves without a finding to a problem that has some as it
+    /// is. The repair would otherwise seem to prevent them all.
+    fn add_unexplained_redeliveries(&mut self, plan: &Plan) {
+        let repeats = |cost: &Option<Cost>| cost.as_ref().map_or(0, |it| it.of(Harm::Redelivery));
+        let explained = self.problems.iter().map(|it| repeats(&it.advised));
+        let rest = explained.fold(plan.amount_of(Harm::Redelivery), u64::saturating_sub);
+        let mut problems = self.problems.iter_mut();
+        if let Some(problem) = problems.find(|it| rest > 0 && repeats(&it.as_it_is) > 0) {
+            (problem.advised.get_or_insert_default()).add_harm(Harm::Redelivery, rest);
+        }
     }
 
     /// Adds to each failure the other files that `plan` repairs like the rejected one. The broker

@@ -64,7 +64,7 @@ pub(super) fn of_store(outcome: &Outcome, plans: &[Plan]) -> Vec<Problem> {
     if outcome.end.kind == EndKind::Unreadable {
         ask_for_other_input(outcome, &mut problems);
     }
-    (problems.iter_mut()).for_each(|problem| settle_costs(problem, plans));
+    (problems.iter_mut()).for_each(|problem| settle_costs(problem, outcome, plans));
     problems
 }
 
@@ -117,7 +117,7 @@ pub(crate) fn do_without_copy(plans: &[Plan], problems: &mut [Problem]) {
 }
 
 /// Makes each cost of a problem known exactly if the losses of its plan are.
-pub(super) fn settle_costs(problem: &mut Problem, plans: &[Plan]) {
+pub(super) fn settle_costs(problem: &mut Problem, outcome: &Outcome, plans: &[Plan]) {
     let unrepaired = plans.iter().find(|plan| plan.is_unrepaired());
     for (cost, plan) in [
         (&mut problem.as_it_is, unrepaired),
@@ -125,6 +125,11 @@ pub(super) fn settle_costs(problem: &mut Problem, plans: &[Plan]) {
     ] {
         let is_known = plan.is_some_and(|plan| plan.expect.user_lost().is_some());
         *cost = is_known.then(|| cost.take().unwrap_or_default());
+    }
+    let fails = matches!(outcome.end.kind, EndKind::Refused | EndKind::Hangs);
+    if fails && problem.as_it_is.is_none() && problem.is_log_fault() {
+        let advised = problem.advised.as_ref();
+        problem.hidden_losses = advised.map_or(0, |cost| cost.of(Harm::LostMessages));
     }
 }
 

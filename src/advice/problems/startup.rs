@@ -177,9 +177,12 @@ impl<'s> StartupProblems<'s> {
                 .any(|claim| Some(claim.subject) == subject && claim.state == ClaimState::Broken);
             if let Some(problem) = self.problems.get_mut(index).filter(|_| is_open) {
                 problem.breaks_claim |= breaks_claim;
-                problem
-                    .remedies
-                    .extend(remedy_for(outcome, finding, breaks_claim));
+                // The gap that a missing segment leaves has a remedy of its own.
+                let names_gap = outcome.broker.has_partitions()
+                    && finding.is(FindingRole::MissingLogFile)
+                    && problem.cause.kind == CauseKind::MissingFile;
+                let remedy = remedy_for(outcome, finding, breaks_claim);
+                problem.remedies.extend(remedy.filter(|_| !names_gap));
             }
         }
     }

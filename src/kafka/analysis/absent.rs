@@ -6,7 +6,9 @@ use crate::collections::{Order, SortedSet};
 use crate::facts;
 use crate::kafka::format::index::OFFSET_ENTRY;
 use crate::kafka::format::layout::{self, DirSuffix, SnapshotState};
-use crate::kafka::history::{History, checkpointed_partitions, recently_deleted_partitions};
+use crate::kafka::history::{
+    History, checkpointed_partitions, checkpointed_watermarks, recently_deleted_partitions,
+};
 use crate::kafka::ids;
 use crate::kafka::open::cluster::{is_kraft_meta_properties, is_zookeeper_directory};
 use crate::kafka::open::leader_epochs::read_leader_epochs;
@@ -17,6 +19,7 @@ use crate::model::result::effects::ReplicationRole;
 use crate::model::result::partition::PartitionFate;
 use crate::model::{Finding, Location, Severity};
 use crate::store::{Store, StorePath};
+use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 /// What a startup has found, from which the absent parts follow.
@@ -104,8 +107,12 @@ impl AbsenceCheck<'_> {
         // The first partition is named in the headline, so it should be one that needs a backup.
         let mut dirs = Vec::from_iter(&absent);
         dirs.order_by_key(|dir| role(dir) == ReplicationRole::Follower);
+        let watermarks = LazyCell::new(|| checkpointed_watermarks(self.store));
         let listed = users_first(dirs, |dir| dir).map(|dir| {
             let mut facts = facts! { path = dir, partitions = absent.len() };
+            if let Some(watermark) = watermarks.get(dir).filter(|it| **it > 0) {
+                facts.extend(facts! { watermark = *watermark });
+            }
             match absent.len().saturating_sub(refetched) {
                 0 => facts.extend(facts! { refetched = refetched }),
                 needed if refetched == 0 => facts.extend(facts! { needed = needed }),

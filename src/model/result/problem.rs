@@ -35,6 +35,10 @@ pub struct Problem {
     pub(crate) as_it_is: Option<Cost>,
     /// The cost after the advised steps. It is unknown if they need files from elsewhere.
     pub(crate) advised: Option<Cost>,
+    /// The user messages that the fault has destroyed, if a failure ends the startup before it.
+    /// Only the startup after the repair finds them.
+    #[serde(skip)]
+    pub(crate) hidden_losses: u64,
     pub(crate) remedies: Vec<Remedy>,
     /// This node's role for the problem's log. Only `guard` asks, which reads no capsule.
     #[serde(skip)]
@@ -184,6 +188,7 @@ impl Problem {
             breaks_claim: false,
             as_it_is: None,
             advised: None,
+            hidden_losses: 0,
             remedies: Vec::new(),
             role: None,
         }
@@ -426,6 +431,12 @@ pub(crate) fn total_costs(problems: &[&Problem]) -> [Option<Cost>; 2] {
         problems.iter().map(|it| it.as_it_is.as_ref()).sum(),
         problems.iter().map(|it| it.advised.as_ref()).sum(),
     ]
+}
+
+/// Returns the sum of [`Problem::hidden_losses`].
+pub(crate) fn hidden_losses<'p>(problems: impl IntoIterator<Item = &'p Problem>) -> u64 {
+    let hidden = problems.into_iter().map(|it| it.hidden_losses);
+    hidden.fold(0, u64::saturating_add)
 }
 
 impl<'c> Sum<&'c Self> for Cost {

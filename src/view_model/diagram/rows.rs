@@ -10,7 +10,7 @@ use super::svg::{
 };
 use super::{CollapsibleRowGroup, DiagramClickAction, DiagramInput, ExpandedRowGroups};
 use crate::collections::Order;
-use crate::contents::loss_map::{LossClass, LossRange};
+use crate::contents::loss_map::{LossClass, LossRange, LossRanges};
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{keys, numbers};
@@ -380,9 +380,15 @@ pub(super) fn queues_caption(input: &DiagramInput<'_>, state: &StoreStateAtStep)
     if let Some(coverage) = &input.data.coverage {
         return input.phrase(keys::COVERAGE_QUEUES, &coverage.facts());
     }
+    // The column of losses leaves out the broker's own records.
+    let truncated = input.data.losses.log.classes.get(&LossClass::Truncated);
+    let truncated_key = match truncated.is_some_and(LossRanges::has_internal_records) {
+        true => keys::DIAGRAM_TRUNCATED_WITH_OWN,
+        false => keys::DIAGRAM_TRUNCATED,
+    };
     let counts = [
         (keys::DIAGRAM_REBUILT, state.of_queues.rebuilt),
-        (keys::DIAGRAM_TRUNCATED, state.of_queues.cut),
+        (truncated_key, state.of_queues.cut),
     ];
     let parts = counts.into_iter().filter(|(_, count)| *count > 0);
     let parts: Vec<_> = parts

@@ -14,8 +14,11 @@ use crate::model::{Fact, Finding};
 use crate::view_model::results::plans;
 use crate::view_model::results::verdict::{advice_to_copy_older_files, describe_unchecked_parts};
 
-/// Returns the conditions and caveats of the advice.
-pub(super) fn advice_conditions(context: &SummaryContext<'_>) -> Vec<Sentence> {
+/// Returns the conditions and caveats of the advice, with the `price` of the repair among them.
+pub(super) fn advice_conditions(
+    context: &SummaryContext<'_>,
+    price: Option<Sentence>,
+) -> Vec<Sentence> {
     let outcome = context.outcome;
     let language = context.language;
     let mut conditions = Vec::new();
@@ -33,7 +36,7 @@ pub(super) fn advice_conditions(context: &SummaryContext<'_>) -> Vec<Sentence> {
         let has_step = steps.any(|step| step.is_for(FindingRole::NeedsLeader));
         let is_said = |note: &Finding| has_step && note.is(FindingRole::NeedsLeader);
         conditions.extend(conditions_except(plan, language, is_said));
-        conditions.extend(price_of_repair(context, keys::EFFECT_FILLERS_SHORT));
+        conditions.extend(price);
         if plan.expect.unexamined_bytes > 0 {
             let facts = facts! { bytes = plan.expect.unexamined_bytes };
             conditions.push(context.sentence(keys::ADVICE_UNEXAMINED, &facts));

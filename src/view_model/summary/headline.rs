@@ -510,6 +510,10 @@ fn further_harm_of_repair(context: &SummaryContext<'_>, reason: WaitReason) -> S
         findings.any(|it| it.harm() == Some(Harm::Skipped) && is_prevented(context, problem, it))
     });
     let is_loss = matches!(reason, WaitReason::Harm(Harm::LostMessages, _));
+    let avoided = context.diagnosis.harm_beside_headline();
+    if let Some((Harm::Redelivery, n)) = avoided.filter(|_| !is_loss && !prevents_skips) {
+        return context.count_sentence(keys::SUMMARY_REPAIR_ONLY_REPEATS, n);
+    }
     context.text(match (is_loss, prevents_skips) {
         (true, true) => keys::SUMMARY_REPAIR_LIMITS_LOSS_SKIPS,
         (true, false) => keys::SUMMARY_REPAIR_LIMITS_LOSS,

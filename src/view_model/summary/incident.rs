@@ -6,16 +6,18 @@ use super::conditions::price_of_repair;
 use super::headline::{earlier_loss, further_harms};
 use super::problems::ListedCause;
 use super::steps::{describe_steps, leaves_only_consumed_losses};
-use super::{Diagnosed, Invocation, SummaryContext, basis, further_costs, uncounted};
+use super::{
+    Diagnosed, Invocation, Summary, SummaryContext, basis, further_costs, summarise, uncounted,
+};
 use crate::advice::{AdvisedStep, Consequence, Headline, Objection, Problem, StepKind};
 use crate::collections::Order;
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
-use crate::model::finding::FindingRole;
+use crate::model::finding::{Finding, FindingRole};
 use crate::model::harm::Harm;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::outcome::EndKind;
-use crate::model::result::problem::{Origin, Remedy};
+use crate::model::result::problem::{Origin, Remedy, hidden_losses};
 use std::slice;
 
 /// The opening of a report.
@@ -38,8 +40,6 @@ pub(crate) struct Incident {
     pub redeliveries: Option<Sentence>,
     /// The side effects of the repair, of which the applications' owners must be warned.
     pub side_effects: Option<Sentence>,
-    /// The condition of the summary that has a short form of them.
-    pub price_of_repair: Option<Sentence>,
     /// The destroyed messages that only the startup after the repair reaches.
     pub hidden_losses: u64,
     /// The messages that the steps save. A repair can restore a damaged one.
@@ -51,13 +51,15 @@ pub(crate) struct Incident {
 }
 
 impl Diagnosed<'_> {
-    /// `causes` are those of the summary in the same language.
-    pub(crate) fn incident(self, causes: &[ListedCause], language: Language) -> Incident {
+    /// Words the diagnosis for a report. The summary leaves the price of the repair to
+    /// [`Incident::side_effects`].
+    pub(crate) fn incident(self, hazards: &[Finding], language: Language) -> (Summary, Incident) {
         let invocation = Invocation::default();
         let context = &SummaryContext::new(self, language, &invocation);
+        let summary = summarise(context, hazards, None);
         let harms = harm_clauses(context);
-        Incident {
-            cause: cause(context, causes),
+        let incident = Incident {
+            cause: cause(context, &summary.causes),
             harm: harm(context, &harms).then(earlier_loss_beside_cause(context)),
             remedy: remedy(context),
             assumptions: basis::assumptions(context),
@@ -70,8 +72,7 @@ impl Diagnosed<'_> {
             repeats_more: self.diagnosis.has_uncounted_redeliveries(),
             redeliveries: redeliveries(context),
             side_effects: price_of_repair(context, keys::EFFECT_FILLERS),
-            price_of_repair: price_of_repair(context, keys::EFFECT_FILLERS_SHORT),
-            hidden_losses: self.diagnosis.hidden_losses(self.diagnosis.problems()),
+            hidden_losses: hidden_losses(self.diagnosis.problems()),
             saved_messages: self.diagnosis.saved_messages(),
             has_earlier_loss: opens_with_earlier_loss(context),
             loses_nothing: harms.is_empty()
@@ -81,7 +82,8 @@ impl Diagnosed<'_> {
                 context.join_clauses(harms.into_iter().map(|(_, clause)| clause).collect()),
             )
             .filter(|clause| !clause.is_empty()),
-        }
+        };
+        (summary, incident)
     }
 
     /// Says what is wrong, with only the values that `problem` itself has.

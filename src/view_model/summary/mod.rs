@@ -289,44 +289,8 @@ impl Diagnosed<'_> {
         invocation: &Invocation,
     ) -> Summary {
         let context = SummaryContext::new(self, language, invocation);
-        let (tone, headline) = headline::headline(&context);
-        let diagnosis = self.diagnosis;
-        let causes = problems::listed_causes(&context);
-        let [steps, steps_without_copy] = [diagnosis.steps(), diagnosis.steps_without_copy()]
-            .map(|steps| steps::describe_steps(&context, steps));
-        let options = options::plan_comparison_rows(&context);
-        let lead = headline::lead(&context, &headline);
-        let answer = Answer {
-            action: diagnosis.action(),
-            // Advice to start is shown as a warning if it depends on an unsettled premise.
-            tone: match tone {
-                Tone::Verified | Tone::Trusted if !diagnosis.basis().depends_on().is_empty() => {
-                    Tone::Warn
-                }
-                tone => tone,
-            },
-            headline,
-            causes,
-            questions: questions::describe_questions(&context),
-            steps,
-            steps_without_copy,
-            notes: conditions::advice_conditions(&context),
-        };
-        let summary = answer.into_summary(language);
-        Summary {
-            lead,
-            pins: problems::pins(&context, &summary.causes),
-            other_costs: cost_labels::other_costs(&context),
-            further_costs: further_costs::describe(&context),
-            is_fix_export: diagnosis.exportable_messages().is_some(),
-            lost: context.lost_user_message_count(),
-            is_lower_bound: context.is_lower_bound(),
-            numbers: options::impact_counts(&context, &options),
-            options,
-            warnings: warnings::warnings(&context, hazards),
-            basis: basis::basis_line(&context),
-            ..summary
-        }
+        let price = conditions::price_of_repair(&context, keys::EFFECT_FILLERS_SHORT);
+        summarise(&context, hazards, price)
     }
 
     /// Returns each problem with the indexes of its `findings`, and with its cause and cost in
@@ -355,6 +319,52 @@ impl Diagnosed<'_> {
             .problems_with(self.outcome, self.plans, findings)
             .into_iter();
         listed.enumerate().map(describe).collect()
+    }
+}
+
+/// `price` is the condition that says what the repair costs.
+fn summarise(
+    context: &SummaryContext<'_>,
+    hazards: &[Finding],
+    price: Option<Sentence>,
+) -> Summary {
+    let (tone, headline) = headline::headline(context);
+    let diagnosis = context.diagnosis;
+    let causes = problems::listed_causes(context);
+    let [steps, steps_without_copy] = [diagnosis.steps(), diagnosis.steps_without_copy()]
+        .map(|steps| steps::describe_steps(context, steps));
+    let options = options::plan_comparison_rows(context);
+    let lead = headline::lead(context, &headline);
+    let answer = Answer {
+        action: diagnosis.action(),
+        // Advice to start is shown as a warning if it depends on an unsettled premise.
+        tone: match tone {
+            Tone::Verified | Tone::Trusted if !diagnosis.basis().depends_on().is_empty() => {
+                Tone::Warn
+            }
+            tone => tone,
+        },
+        headline,
+        causes,
+        questions: questions::describe_questions(context),
+        steps,
+        steps_without_copy,
+        notes: conditions::advice_conditions(context, price),
+    };
+    let summary = answer.into_summary(context.language);
+    Summary {
+        lead,
+        pins: problems::pins(context, &summary.causes),
+        other_costs: cost_labels::other_costs(context),
+        further_costs: further_costs::describe(context),
+        is_fix_export: diagnosis.exportable_messages().is_some(),
+        lost: context.lost_user_message_count(),
+        is_lower_bound: context.is_lower_bound(),
+        numbers: options::impact_counts(context, &options),
+        options,
+        warnings: warnings::warnings(context, hazards),
+        basis: basis::basis_line(context),
+        ..summary
     }
 }
 

@@ -200,7 +200,7 @@ fn least_loss(context: &SummaryContext<'_>, problem: &Problem) -> Option<LeastLo
         let cost = cost.as_ref().filter(|cost| cost.is_lower_bound);
         cost.map_or(0, |cost| cost.of(Harm::LostMessages))
     });
-    let hidden = context.diagnosis.hidden_losses([problem]);
+    let hidden = problem.hidden_losses;
     let offsets = match problem.scope {
         Scope::LogRange { from, to, .. } if hidden > 0 => Some((from, to)),
         _ => None,
@@ -232,6 +232,7 @@ fn with_effects(context: &SummaryContext<'_>, text: Sentence, problems: &[&Probl
         .first()
         .map(|first| describe_consequences(context, first));
     text.then(cost_without_leader(context, problems))
+        .then(difference_of_counts(context, problems).unwrap_or_default())
         .then(consequences.unwrap_or_default())
 }
 
@@ -243,6 +244,19 @@ fn cost_without_leader(context: &SummaryContext<'_>, problems: &[&Problem]) -> S
         Some(n @ 1..) => context.count_sentence(keys::COST_WITHOUT_LEADER, n),
         _ => Sentence::default(),
     }
+}
+
+/// Explains the difference if the finding that words the cause has another count than the cost.
+fn difference_of_counts(context: &SummaryContext<'_>, problems: &[&Problem]) -> Option<Sentence> {
+    let finding = own_finding(context, problems.first()?)?;
+    let [as_it_is, _] = total_costs(problems);
+    let (named, cost) = finding.affected_messages().zip(as_it_is)?;
+    let (lost, shifted) = (cost.lost(), cost.of(Harm::ShiftedOffsets));
+    if finding.is(FindingRole::SkipsTimers) && (1..named).contains(&lost) {
+        return Some(context.count_sentence(keys::COST_ELSEWHERE, named.saturating_sub(lost)));
+    }
+    (finding.harm() == Some(Harm::ShiftedOffsets) && named < shifted)
+        .then(|| context.count_sentence(keys::COST_SHIFTED_IN_ALL, shifted))
 }
 
 /// Describes the cause of the first of `problems`, and names the others.
@@ -313,7 +327,7 @@ fn describe_cost(
         },
         (Some(cost), _) if rest == Some(0) => (keys::COST_ALL_SAVED, cost),
         (Some(cost), _) => (keys::COST_SOME_SAVED, cost),
-        (None, Some(cost)) if context.diagnosis.hidden_losses(problems.iter().copied()) > 0 => {
+        (None, Some(cost)) if problems.iter().any(|it| it.hidden_losses > 0) => {
             (keys::COST_EITHER_WAY, cost)
         }
         (None, Some(cost)) if lost(&cost) > 0 => (keys::COST_AFTER_REPAIR, cost),

@@ -59,6 +59,12 @@ pub(super) fn worded_with_command(
 /// Returns true if every group has consumed each message that stays lost, so that producers would
 /// only repeat them, and no step sends an export.
 pub(super) fn leaves_only_consumed_losses(context: &SummaryContext<'_>) -> bool {
+    unconsumed_losses(context) == Some(0)
+}
+
+/// Counts the messages that stay lost and that some group still needs. Returns `None` unless the
+/// list of them is complete, others are known to be consumed, and no step sends an export.
+fn unconsumed_losses(context: &SummaryContext<'_>) -> Option<u64> {
     let losses = Plan::best_local(context.plans).and_then(|plan| plan.expect.losses);
     let is_complete = context
         .diagnosis
@@ -66,7 +72,9 @@ pub(super) fn leaves_only_consumed_losses(context: &SummaryContext<'_>) -> bool 
         .is_some_and(|it| !it.is_lower_bound());
     let mut steps = context.diagnosis.steps().iter();
     let resends = steps.any(|step| matches!(step.kind, StepKind::Resend));
-    is_complete && !resends && losses.is_some_and(|losses| losses.unconsumed() == Some(0))
+    let losses = losses.filter(|_| is_complete && !resends)?;
+    // The count would include the messages that a replica sends again.
+    (losses.unconsumed()).filter(|n| *n == 0 || losses.refetched_user_messages() == 0)
 }
 
 fn plain(sentence: Sentence) -> DescribedStep {
@@ -242,16 +250,15 @@ impl StepWords<'_> {
     fn list_of_losses(&self) -> DescribedStep {
         let context = self.context;
         let options = self.after_applied_plan(&["--user-messages", "--csv", "> lost.csv"]);
-        let key = match (
-            options.contains(&AFTER_REPAIR),
-            leaves_only_consumed_losses(context),
-        ) {
+        let unconsumed = unconsumed_losses(context);
+        let key = match (options.contains(&AFTER_REPAIR), unconsumed == Some(0)) {
             (true, true) => keys::FIX_LIST_CONSUMED_REMAINING,
             (true, false) => keys::FIX_LIST_REMAINING,
             (false, true) => keys::FIX_LIST_CONSUMED,
             (false, false) => keys::FIX_LIST_LOSSES,
         };
-        let list = self.run(key, facts! {}, "losses", &options);
+        let facts = unconsumed.map(|n| facts! { n = n }).unwrap_or_default();
+        let list = self.run(key, facts, "losses", &options);
         match context.losses.readable {
             _ if key != keys::FIX_LIST_LOSSES => list,
             _ if context.diagnosis.action() != AdvisedAction::Start => list,

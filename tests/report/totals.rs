@@ -1,0 +1,110 @@
+//! The numbers of a report add up, and each says what it leaves out.
+
+use super::causes::{after_power_cuts, empty_with_backup, with_history, zero_recent_page};
+use super::costs::first_page;
+use super::opening::written;
+use crate::support::aged::aged;
+use crate::support::incidents::{local_plans, overwrite};
+use crate::support::scratch::Scratch;
+use crate::support::steps::screen;
+use std::fs;
+
+fn assert_has(text: &str, words: &str) {
+    assert!(text.contains(words), "{words}: {text}");
+}
+
+#[test]
+fn the_duplicates_after_the_steps_are_those_of_the_plan() {
+    let stores = [
+        with_history(),
+        aged("rocketmq-abandoned-group", 0),
+        aged("rocketmq-deleted-topic", 0),
+        aged("rocketmq-stale-offset-no-queue", 0),
+    ];
+    for store in stores {
+        empty_with_backup(&store, "delayOffset.json");
+        let after = &local_plans(&store)[0]["expect"]["redelivered"];
+        assert_has(
+            &first_page(&store),
+            &format!("twice, or {after} after the steps"),
+        );
+    }
+}
+
+#[test]
+fn a_repair_that_leaves_the_worst_harm_says_what_it_is_for() {
+    let store = with_history();
+    empty_with_backup(&store, "delayOffset.json");
+    empty_with_backup(&store, "topics.json");
+    let page = first_page(&store);
+    assert_has(&page, "A repair does not change that, but prevents ");
+    assert_has(&page, "messages would be delivered again");
+}
+
+#[test]
+fn producers_send_only_what_no_group_has_consumed() {
+    let store = aged("kafka-strays", 0).with("--replicas 1");
+    fs::remove_file(store.store.join("d2/ledger-0/00000000000000000812.log")).unwrap();
+    fs::remove_file(store.store.join("d2/orders-0/00000000000000002863.log")).unwrap();
+    assert_has(
+        &first_page(&store),
+        "producers can send the 214 unconsumed ones again",
+    );
+}
+
+#[test]
+fn the_time_of_the_losses_names_those_that_it_leaves_out() {
+    let store = aged("kafka-strays", 0).with("--replicas 1");
+    fs::remove_file(store.store.join("d2/orders-0/00000000000000002863.log")).unwrap();
+    let newest_segment = store.store.join("d1/graves-0/00000000000000000667.log");
+    overwrite(&newest_segment, 64, &[0; 8]);
+    assert_has(
+        &first_page(&store),
+        "of them is unknown. The rest was stored between",
+    );
+}
+
+#[test]
+fn unrelated_losses_are_counted_in_full() {
+    let page = first_page(&aged("kafka-retention-zk", 0).with("--replicas 1"));
+    assert_has(&page, "more problems of this kind, with ");
+}
+
+#[test]
+fn an_absent_partition_has_a_size_and_no_other_is_drawn_in_its_place() {
+    let store = aged("kafka-strays", 0).with("--replicas 1");
+    fs::remove_dir_all(store.store.join("d1/sized-0")).unwrap();
+    assert_has(
+        &first_page(&store),
+        "a checkpoint shows that it had reached offset ",
+    );
+    let svg = written(&store, "report", "picture.svg");
+    assert_has(&svg, ">Partitions<");
+    assert!(!svg.contains(">Segments<"), "{svg}");
+}
+
+#[test]
+fn truncated_entries_are_not_taken_for_lost_messages() {
+    let store = with_history();
+    zero_recent_page(&store);
+    let svg = written(&store, "report", "picture.svg");
+    assert_has(&svg, "entries truncated, including the broker");
+}
+
+#[test]
+fn a_cause_with_fewer_shifted_messages_than_the_headline_gives_the_total() {
+    let store = Scratch::unpack("advice/all_clear/rocketmq-queue-shifted-after-restart");
+    let text = screen(&store.with("--broker 4.9.7"));
+    assert_has(&text, "866 messages would have the wrong queue offset");
+    assert_has(&text, "raise that to 866.");
+}
+
+#[test]
+fn timed_messages_with_two_causes_are_counted_once() {
+    let text = screen(&after_power_cuts());
+    assert_has(&text, "23 timed messages will never be delivered");
+    assert_has(
+        &text,
+        "21 messages, or none after the repair. The others are counted under another cause.",
+    );
+}
