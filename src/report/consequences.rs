@@ -3,7 +3,8 @@
 
 use super::ReportContext;
 use super::document::{ColumnKey, Document, MAX_ROWS, count_cell, join_sentences, monospace};
-use crate::contents::consumer_offsets::GroupProgress;
+use crate::collections::Order;
+use crate::contents::consumer_offsets::{ConsumerOffsets, GroupProgress};
 use crate::contents::loss_table::LostTopic;
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
@@ -12,6 +13,7 @@ use crate::model::finding::FindingRole;
 use crate::model::result::basis::Basis;
 use crate::view_model::results::{consumer_offsets, losses, plans};
 use serde::{Deserialize, Serialize};
+use std::cmp::Reverse;
 
 /// The notes that the author adds to a report, in the order in which they are printed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -83,8 +85,8 @@ fn write_affected_consumers(report: &ReportContext<'_>, document: &mut Document)
         return;
     };
     let language = report.language;
-    let (incidents, _) = consumer_offsets::incidents(offsets, language);
-    let firsts = incidents.iter().filter_map(|it| it.findings.split_first());
+    let incidents = kinds_of_findings(offsets, language);
+    let firsts = incidents.iter().filter_map(|it| it.split_first());
     let (unrelated, related): (Vec<_>, Vec<_>) = firsts.partition(|(it, _)| is_unrelated(it));
     let rows: Vec<_> = offsets
         .groups
@@ -119,6 +121,21 @@ fn write_affected_consumers(report: &ReportContext<'_>, document: &mut Document)
     document.table(columns, rows, MAX_ROWS);
 }
 
+/// Groups the findings about consumers by kind. Only the first of an unrelated kind is described,
+/// so that is the one with the most messages.
+fn kinds_of_findings(offsets: &ConsumerOffsets, language: Language) -> Vec<Vec<&Finding>> {
+    let (incidents, _) = consumer_offsets::incidents(offsets, language);
+    let mut kinds = Vec::from_iter(incidents.into_iter().map(|it| it.findings));
+    for kind in kinds.iter_mut().filter(|it| it.iter().all(|it| it.history)) {
+        kind.order_by_key(|it| (it.is_item(), Reverse(message_count(it))));
+    }
+    kinds
+}
+
+fn message_count(finding: &Finding) -> Option<i64> {
+    finding.facts.get("messages")?.as_number()
+}
+
 /// Returns true if a running broker would have the finding too, so that it gets no step.
 fn is_unrelated(finding: &Finding) -> bool {
     finding.history || finding.is(FindingRole::Workload)
@@ -137,7 +154,7 @@ pub(super) fn describe_finding(finding: &Finding, language: Language) -> Sentenc
 fn describe_kind((first, others): (&&Finding, &[&Finding]), language: Language) -> Sentence {
     let others = others.iter().filter(|it| !it.is_item());
     let n = others.clone().count();
-    let messages = others.map(|it| it.facts.get("messages")?.as_number());
+    let messages = others.copied().map(message_count);
     let mut facts = facts! { n = n };
     if let Some(all) = messages.collect::<Option<Vec<_>>>() {
         facts.extend(facts! { messages = all.into_iter().fold(0, i64::saturating_add) });
@@ -153,8 +170,8 @@ pub(super) fn unrelated_harms(report: &ReportContext<'_>) -> Vec<Sentence> {
     let Some(offsets) = &report.evidence.positions else {
         return Vec::new();
     };
-    let (incidents, _) = consumer_offsets::incidents(offsets, language);
-    let kinds = incidents.iter().filter_map(|it| it.findings.split_first());
+    let incidents = kinds_of_findings(offsets, language);
+    let kinds = incidents.iter().filter_map(|it| it.split_first());
     let lead = language.sentence(keys::REPORT_UNRELATED, &facts! {});
     kinds
         .filter(|(first, _)| first.history)

@@ -161,13 +161,17 @@ pub(super) fn title(report: &ReportContext<'_>) -> String {
     let intact = intact.max(report.incident.saved_messages).min(summary.lost);
     let hidden = report.incident.hidden_losses;
     let destroyed = summary.lost.saturating_sub(intact).max(hidden);
-    let cost = match (outcome.end.kind, destroyed, intact) {
-        (EndKind::Unreadable, ..) => keys::REPORT_COST_UNKNOWN,
-        (EndKind::Refused | EndKind::Hangs, ..) => keys::REPORT_COST_DOWN,
+    let losses_key = match (destroyed, intact) {
+        (1.., 1..) => Some(keys::REPORT_COST_BOTH),
+        (1.., 0) => Some(keys::REPORT_COST_DESTROYED),
+        (0, 1..) => Some(keys::REPORT_COST_AT_RISK),
+        (0, 0) => None,
+    };
+    let cost = match outcome.end.kind {
+        EndKind::Unreadable => keys::REPORT_COST_UNKNOWN,
+        EndKind::Refused | EndKind::Hangs => keys::REPORT_COST_DOWN,
         _ if has_uncertain_losses(summary) => keys::REPORT_COST_UNKNOWN,
-        (_, 1.., 1..) => keys::REPORT_COST_BOTH,
-        (_, 1.., 0) => keys::REPORT_COST_DESTROYED,
-        (_, 0, 1..) => keys::REPORT_COST_AT_RISK,
+        _ if let Some(key) = losses_key => key,
         _ if summary.is_fix_export => keys::REPORT_COST_TRUNCATED_EARLIER,
         _ if summary.action == AdvisedAction::Unknown => keys::REPORT_COST_UNKNOWN,
         _ if report.incident.has_earlier_loss => keys::REPORT_COST_LOST_EARLIER,
@@ -190,10 +194,8 @@ pub(super) fn title(report: &ReportContext<'_>) -> String {
             .collect(),
     };
     let knows_losses = hidden > 0 || outcome.truncates_before_failing();
-    if cost == keys::REPORT_COST_DOWN && knows_losses && destroyed > 0 {
-        let destroyed = report.sentence(keys::REPORT_COST_DESTROYED, &facts);
-        costs.push(destroyed.to_string());
-    }
+    let further = losses_key.filter(|_| cost == keys::REPORT_COST_DOWN && knows_losses);
+    costs.extend(further.map(|key| report.sentence(key, &facts).to_string()));
     let day = last_write(report).map(|time| report.language.day(time, true));
     let key = match outcome.shows_crash() {
         true => keys::REPORT_TITLE_CRASH,

@@ -208,7 +208,7 @@ fn a_step_names_every_group_that_its_commands_reset() {
     let store = operation("kafka-over-100-offsets", "");
     let parts = [
         "If it has replicas, compare all nodes",
-        "Do the same for g1, g2, with the values",
+        "Do the same for g1, g2, each with its own values",
     ];
     assert_says(&store, &parts);
 }

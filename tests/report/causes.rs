@@ -172,7 +172,7 @@ fn the_queue_count_of_one_topic_is_not_advised_for_the_others() {
     let store = with_history();
     empty_with_backup(&store, "topics.json");
     let text = screen(&store.with("--backup none"));
-    assert!(text.contains("with the values in their commands"), "{text}");
+    assert!(text.contains("each with its own values"), "{text}");
 }
 
 #[test]

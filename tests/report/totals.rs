@@ -108,3 +108,58 @@ fn timed_messages_with_two_causes_are_counted_once() {
         "21 messages, or none after the repair. The others are counted under another cause.",
     );
 }
+
+#[test]
+fn more_duplicates_after_a_repair_have_a_reason() {
+    let store = with_history();
+    zero_recent_page(&store);
+    assert_has(
+        &first_page(&store),
+        "after the steps. The broker repeats the deliveries",
+    );
+}
+
+#[test]
+fn a_count_of_duplicates_that_lacks_some_is_a_lower_bound() {
+    let store = with_history();
+    empty_with_backup(&store, "delayOffset.json");
+    empty_with_backup(&store, "consumerOffset.json");
+    assert_has(&screen(&store), "it would deliver at least ");
+}
+
+fn with_malformed_checkpoint() -> Scratch {
+    let store = aged("kafka-strays", 0).with("--replicas 1");
+    overwrite(
+        &store.store.join("d1/recovery-point-offset-checkpoint"),
+        0,
+        &[0; 64],
+    );
+    store
+}
+
+#[test]
+fn a_repair_beside_a_missing_segment_promises_no_complete_log() {
+    let store = with_malformed_checkpoint();
+    fs::remove_file(store.store.join("d1/txstate-0/00000000000000001353.log")).unwrap();
+    let page = first_page(&store);
+    assert_has(
+        &page,
+        "what is missing stays lost unless it can be restored",
+    );
+    assert_has(&page, "have their own checkpoint");
+    let svg = written(&store, "report", "picture.svg");
+    assert!(!svg.contains(".log: damaged or missing"), "{svg}");
+    assert_has(&svg, "The report has the commands");
+}
+
+#[test]
+fn the_title_of_a_failing_startup_counts_what_it_truncates() {
+    let store = with_malformed_checkpoint();
+    overwrite(
+        &store.store.join("d1/graves-0/00000000000000000667.log"),
+        64,
+        &[0; 8],
+    );
+    let page = first_page(&store);
+    assert_has(page.lines().next().unwrap(), "at risk");
+}

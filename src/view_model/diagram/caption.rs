@@ -100,6 +100,9 @@ impl Caption {
             bullet,
         );
         page.paragraph(SMALL, 0.0, language.text(keys::PICTURE_METHOD));
+        if !self.steps.is_empty() {
+            page.paragraph(SMALL, 0.0, language.text(keys::PICTURE_COMMANDS));
+        }
         Diagram {
             width,
             height: page.y,

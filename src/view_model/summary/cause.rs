@@ -144,11 +144,7 @@ pub(super) fn describe_consequences(context: &SummaryContext<'_>, problem: &Prob
 
 /// Returns true if the steps repair the store, and nothing of the finding's harm remains: the plan
 /// counts none, and no other step deals with it.
-pub(super) fn is_prevented(
-    context: &SummaryContext<'_>,
-    problem: &Problem,
-    finding: &Finding,
-) -> bool {
+fn is_prevented(context: &SummaryContext<'_>, problem: &Problem, finding: &Finding) -> bool {
     let problems = context.diagnosis.problems().iter();
     let mut of_steps = problems
         .flat_map(|it| &it.remedies)
@@ -161,6 +157,12 @@ pub(super) fn is_prevented(
         // Unserved messages have no count of their own.
         && (effect.harm != Harm::Unserved || problem.costs_less_as_advised())
         && of_steps.all(|other| other.id != finding.id)
+}
+
+/// Returns true if only the repair keeps a group from skipping new messages because of `problem`.
+pub(super) fn prevents_skips(context: &SummaryContext<'_>, problem: &Problem) -> bool {
+    let mut findings = problem.findings.iter();
+    findings.any(|it| it.harm() == Some(Harm::Skipped) && is_prevented(context, problem, it))
 }
 
 fn is_of_brokers_own_group(finding: &Finding) -> bool {

@@ -1,5 +1,6 @@
 //! Says in a few words what problems cost as it is, and after the steps.
 
+use super::cause::prevents_skips;
 use super::{SummaryContext, uncounted};
 use crate::advice::{AdvisedStep, Consequence, Problem, StepKind, repeats_uncounted};
 use crate::facts;
@@ -78,6 +79,12 @@ pub(super) fn cost_labels(context: &SummaryContext<'_>, problems: &[&Problem]) -
         if is_unchanged {
             labels.after_steps.clone_from(&labels.as_it_is);
         }
+    }
+    // Equal costs would hide what the repair is for.
+    if labels.as_it_is == labels.after_steps
+        && problems.iter().any(|it| prevents_skips(context, it))
+    {
+        (labels.as_it_is).push(describe_harm(context, Harm::Skipped, None, false));
     }
     labels
 }

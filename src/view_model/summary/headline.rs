@@ -1,6 +1,6 @@
 //! Words the first line of a summary, and gives it a colour.
 
-use super::cause::is_prevented;
+use super::cause::prevents_skips;
 use super::{SummaryContext, uncounted};
 use crate::advice::{AdvisedStep, AllClear, Headline, Ledger, Objection, RepairEffect, WaitReason};
 use crate::facts;
@@ -404,7 +404,11 @@ fn wait_headline(context: &SummaryContext<'_>, reason: WaitReason) -> Sentence {
                 Harm::LostByCrash => keys::SUMMARY_WAIT_NEXT_CRASH,
                 Harm::LostInternal => keys::SUMMARY_WAIT_INTERNAL,
                 Harm::Retention => keys::SUMMARY_WAIT_RETENTION,
-                Harm::Redelivery => keys::SUMMARY_WAIT_REDELIVERS,
+                Harm::Redelivery => {
+                    let facts =
+                        context.amount(amount, context.diagnosis.has_uncounted_redeliveries());
+                    return context.sentence(keys::SUMMARY_WAIT_REDELIVERS, &facts);
+                }
                 Harm::LostIndex => keys::SUMMARY_WAIT_INDEX,
                 _ => keys::SUMMARY_WAIT_SIDE_EFFECTS,
             };
@@ -505,10 +509,8 @@ fn describe_repair(
 
 /// Says why to repair a store although the harm that the headline names remains.
 fn further_harm_of_repair(context: &SummaryContext<'_>, reason: WaitReason) -> Sentence {
-    let prevents_skips = context.diagnosis.problems().iter().any(|problem| {
-        let mut findings = problem.findings.iter();
-        findings.any(|it| it.harm() == Some(Harm::Skipped) && is_prevented(context, problem, it))
-    });
+    let mut problems = context.diagnosis.problems().iter();
+    let prevents_skips = problems.any(|problem| prevents_skips(context, problem));
     let is_loss = matches!(reason, WaitReason::Harm(Harm::LostMessages, _));
     let avoided = context.diagnosis.harm_beside_headline();
     if let Some((Harm::Redelivery, n)) = avoided.filter(|_| !is_loss && !prevents_skips) {

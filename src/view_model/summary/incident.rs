@@ -13,6 +13,7 @@ use crate::advice::{AdvisedStep, Consequence, Headline, Objection, Problem, Step
 use crate::collections::Order;
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
+use crate::model::effect::Effect;
 use crate::model::finding::{Finding, FindingRole};
 use crate::model::harm::Harm;
 use crate::model::result::advice::AdvisedAction;
@@ -108,13 +109,23 @@ impl Diagnosed<'_> {
     }
 }
 
-/// Counts the redeliveries without and with the steps, if the two differ and are complete.
+/// Counts the redeliveries without and with the steps, if the two differ and are complete. Says
+/// why a repair that saves messages also repeats more.
 fn redeliveries(context: &SummaryContext<'_>) -> Option<Sentence> {
     let diagnosis = context.diagnosis;
     let (now, after) = diagnosis.as_it_is().zip(diagnosis.advised())?;
     let differs = now.redelivered() != after.redelivered();
-    further_costs::redeliveries(context, false)
-        .filter(|_| differs && !diagnosis.has_uncounted_redeliveries())
+    let counts = further_costs::redeliveries(context, false)
+        .filter(|_| differs && !diagnosis.has_uncounted_redeliveries())?;
+    let findings = diagnosis.problems().iter().flat_map(Problem::findings);
+    let effects = findings.filter_map(Finding::effect);
+    let mut repeating = effects.filter(|it| it.harm == Harm::Redelivery).peekable();
+    let is_of_crash = repeating.peek().is_some() && repeating.all(Effect::is_price_of_crash);
+    let keeps_more = after.redelivered() > now.redelivered() && diagnosis.saved_messages() > 0;
+    Some(match is_of_crash && keeps_more {
+        true => counts.then(context.text(keys::INCIDENT_REPEATS_KEPT)),
+        false => counts,
+    })
 }
 
 /// Says how the broker stopped, and what its most serious problem is.
@@ -391,8 +402,15 @@ fn repair(context: &SummaryContext<'_>) -> Sentence {
         let unsaved = context.lost_user_message_count().saturating_sub(saved);
         (ledger.total.lost().max(unsaved), ledger.is_lower_bound())
     });
+    let restores = (diagnosis.problems().iter().filter(|it| it.is_cause())).any(|it| {
+        matches!(
+            diagnosis.consequences(&[it]),
+            [_, Consequence::DependsOnRestore]
+        )
+    });
     let key = match after {
         None => keys::INCIDENT_AFTER_UNKNOWN,
+        Some((0, _)) if restores => keys::INCIDENT_AFTER_RESTORE,
         Some((0, _)) => keys::INCIDENT_AFTER_NONE,
         Some((lost, is_lower_bound)) => {
             facts.extend(context.amount(lost, is_lower_bound));

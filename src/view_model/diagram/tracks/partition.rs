@@ -88,8 +88,12 @@ fn segment_ranges(
     let (input, state) = (&canvas.input, canvas.options.state);
     let files_end = segments.last().map_or(i64::MIN, |segment| segment.to);
     let mut labelled = Vec::new();
+    let of_files = log.painted_ranges(state, canvas.options.is_final);
     for range in problems::ranges_with_damage(canvas, log) {
         let what = input.state_name(range.paint);
+        // Such a mark can stand for a missing segment, within the offsets of the one before it.
+        let is_only_marked = !(of_files.iter())
+            .any(|it| it.paint == range.paint && it.within(range.from, range.to).is_some());
         for segment in segments {
             let Some(part) = range.within(segment.from, segment.to) else {
                 continue;
@@ -104,7 +108,11 @@ fn segment_ranges(
                 what
             };
             let facts = facts! { base = format!("{:03}", segment.from), state = what };
-            labelled.push((part, input.phrase(keys::TRACKS_SEGMENT, &facts)));
+            let label = match is_only_marked {
+                true => what.to_owned(),
+                false => input.phrase(keys::TRACKS_SEGMENT, &facts),
+            };
+            labelled.push((part, label));
         }
         labelled.extend(
             range
