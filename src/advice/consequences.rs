@@ -424,6 +424,10 @@ fn counted(cost: Option<&Cost>) -> Harms {
     if harms.contains_key(&Harm::LostMessages) {
         harms.remove(&Harm::LostIndex);
     }
+    // In a commit log, such a transaction is one of the lost messages.
+    if cost.is_some_and(|cost| !cost.topics.is_empty()) {
+        harms.remove(&Harm::ChangedTransactions);
+    }
     // The broker's own records are worth a line only if no message of the user is affected.
     if [Harm::LostMessages, Harm::Altered, Harm::Refetch]
         .iter()

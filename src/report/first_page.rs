@@ -169,6 +169,7 @@ pub(super) fn title(report: &ReportContext<'_>) -> String {
     };
     let cost = match outcome.end.kind {
         EndKind::Unreadable => keys::REPORT_COST_UNKNOWN,
+        _ if outcome.end.runs_without_directory() => keys::REPORT_COST_OFFLINE,
         EndKind::Refused | EndKind::Hangs => keys::REPORT_COST_DOWN,
         _ if has_uncertain_losses(summary) => keys::REPORT_COST_UNKNOWN,
         _ if let Some(key) = losses_key => key,
@@ -194,7 +195,8 @@ pub(super) fn title(report: &ReportContext<'_>) -> String {
             .collect(),
     };
     let knows_losses = hidden > 0 || outcome.truncates_before_failing();
-    let further = losses_key.filter(|_| cost == keys::REPORT_COST_DOWN && knows_losses);
+    let fails = matches!(cost, keys::REPORT_COST_DOWN | keys::REPORT_COST_OFFLINE);
+    let further = losses_key.filter(|_| fails && knows_losses);
     costs.extend(further.map(|key| report.sentence(key, &facts).to_string()));
     let day = last_write(report).map(|time| report.language.day(time, true));
     let key = match outcome.shows_crash() {
@@ -332,9 +334,11 @@ fn impact(report: &ReportContext<'_>, summary: &Summary) -> Option<Sentence> {
 pub(super) fn consumed_losses(report: &ReportContext<'_>) -> Sentence {
     let consumed = report.outcome.losses.unwrap_or_default().consumed;
     let lost = report.summary.lost;
+    let is_all = consumed == lost && !report.summary.is_lower_bound;
     let key = match consumed {
         _ if consumed == 0 || consumed > lost => return Sentence::default(),
-        _ if consumed == lost && !report.summary.is_lower_bound => keys::REPORT_IMPACT_ALL_CONSUMED,
+        _ if is_all && report.incident.blocks_consumers => keys::REPORT_IMPACT_ALL_PASSED,
+        _ if is_all => keys::REPORT_IMPACT_ALL_CONSUMED,
         _ => keys::REPORT_IMPACT_CONSUMED,
     };
     report.sentence(key, &facts! { n = consumed, total = lost })
@@ -356,7 +360,7 @@ pub(super) fn warnings(report: &ReportContext<'_>) -> Vec<Sentence> {
         // The total replaces the counts of each kind, which hold only without the steps.
         warnings.retain(|it| !(it.is_detail && it.finding.harm() == Some(Harm::Redelivery)));
     }
-    let own = incident.side_effects.iter().chain(&incident.redeliveries);
+    let own = incident.warnings.iter().chain(&incident.redeliveries);
     let mut items = Vec::from_iter(own.cloned());
     items.extend((warnings.iter().take(MAX_WARNINGS)).map(|warning| warning.short.clone()));
     let omitted = warnings.len().saturating_sub(MAX_WARNINGS);

@@ -155,7 +155,7 @@ fn the_repaired_picture_names_fillers_beside_the_damage_that_remains() {
     zero_recent_page(&store);
     let svg = written(&store, "report", "picture.svg");
     assert!(
-        svg.contains(">fillers, beside damage that startup keeps<"),
+        svg.contains(">fillers, and a damaged message that counts as lost<"),
         "{svg}"
     );
     assert!(svg.contains("data-paint=\"filler\""), "{svg}");

@@ -163,3 +163,48 @@ fn the_title_of_a_failing_startup_counts_what_it_truncates() {
     let page = first_page(&store);
     assert_has(page.lines().next().unwrap(), "at risk");
 }
+
+#[test]
+fn consumers_get_stuck_at_the_damage_and_not_at_a_gap() {
+    let store = aged("kafka-strays", 0).with("--replicas 1");
+    fs::remove_file(store.store.join("d1/late-0/00000000000000001235.log")).unwrap();
+    let later = store.store.join("d2/ledger-0/00000000000000000812.log");
+    overwrite(&later, 8192, &[0; 4096]);
+    let page = first_page(&store);
+    let row = |words| {
+        let mut rows = page.lines().filter(|line| line.starts_with('|'));
+        rows.find(|row| row.contains(words)).expect(&page)
+    };
+    assert_has(row("4 KiB of zeros"), "consumers get stuck");
+    assert_has(row("is missing"), "| 41 lost | 41 lost |");
+}
+
+#[test]
+fn groups_that_have_passed_the_damage_are_not_said_to_get_stuck() {
+    let store = aged("kafka-strays", 0).with("--replicas 1");
+    overwrite(
+        &store.store.join("d2/ledger-0/00000000000000000812.log"),
+        4096,
+        &[0; 4096],
+    );
+    assert_has(
+        &first_page(&store),
+        "only a replay or a new group would get stuck",
+    );
+}
+
+#[test]
+fn a_report_tells_an_offline_directory_from_a_broker_that_exits() {
+    let pages = ["d1", "d2"].map(|directory| {
+        let store = aged("kafka-strays", 0).with("--replicas 1");
+        let checkpoint = store
+            .store
+            .join(directory)
+            .join("recovery-point-offset-checkpoint");
+        overwrite(&checkpoint, 0, &[0; 64]);
+        first_page(&store)
+    });
+    assert_has(&pages[0], "the broker will not start");
+    assert_has(&pages[1], "a log directory will go offline");
+    assert_has(&pages[1], "| Partitions go offline |");
+}

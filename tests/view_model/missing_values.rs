@@ -176,10 +176,7 @@ fn counts_name_their_plan_and_repeated_findings_share_a_row() {
     let evidence = evidence(&analyse(&store));
     let english = Language::English;
     let report = markdown(&evidence, english);
-    for count in [
-        "| 10 duplicates | 24 duplicates |",
-        "| 360 lost, 3 transactions never decided | 9 lost |",
-    ] {
+    for count in ["| 10 duplicates | 24 duplicates |", "| 360 lost | 9 lost |"] {
         assert!(report.contains(count), "{report}");
     }
 

@@ -118,7 +118,13 @@ impl<'s> StartupProblems<'s> {
                     .get_or_insert_default()
                     .add_harm(harm, share);
             }
-            let fault = || problems.iter().position(Problem::is_log_fault);
+            if harm == Harm::BlockedConsumers && first.is_none() {
+                rest = block_at_kept_damage(problems, rest);
+            }
+            // The next crash truncates the log at the damage that this startup keeps.
+            let kept =
+                (problems.iter()).position(|it| harm == Harm::LostByCrash && keeps_damage(it));
+            let fault = || kept.or_else(|| problems.iter().position(Problem::is_log_fault));
             let finding = || {
                 problems
                     .iter()
@@ -298,6 +304,22 @@ impl<'s> StartupProblems<'s> {
     }
 }
 
+fn keeps_damage(problem: &Problem) -> bool {
+    problem.cause.kind == CauseKind::UndetectedDamage
+}
+
+/// Divides the `places` at which consumers get stuck among the damaged bytes that recovery keeps,
+/// because they pass a gap. Returns the number of places that are left.
+fn block_at_kept_damage(problems: &mut [Problem], mut places: u64) -> u64 {
+    let mut kept = problems.iter_mut().filter(|it| keeps_damage(it)).peekable();
+    while let Some(problem) = kept.next() {
+        let share = kept.peek().map_or(places, |_| places.min(1));
+        (problem.as_it_is.get_or_insert_default()).add_harm(Harm::BlockedConsumers, share);
+        places = places.saturating_sub(share);
+    }
+    places
+}
+
 fn restarts(finding: &Finding, queue: &str) -> bool {
     finding.is(FindingRole::RestartsQueues) && finding.scopes.contains(&Scope::queue(queue))
 }
@@ -340,6 +362,9 @@ fn failure(outcome: &Outcome) -> Option<Problem> {
     let (rule, facts) = earlier.map_or((rule, &end.facts), |step| (&step.rule, &step.facts));
     let mut cause = Cause::new(CauseKind::Failure, facts.clone());
     cause.rule = Some(rule.to_string());
+    if let Some(later) = end.facts.get("path").filter(|_| earlier.is_some()) {
+        cause.facts.insert("later".into(), later.clone());
+    }
     for (name, fact) in step.iter().flat_map(|step| step.facts.iter()) {
         cause.facts.try_insert(name.clone(), fact.clone());
     }

@@ -479,6 +479,11 @@ impl StartupEnd {
         self.kind == EndKind::Started || self.beside
     }
 
+    /// Returns true if the broker takes a log directory offline, and serves the others.
+    pub(crate) fn runs_without_directory(&self) -> bool {
+        self.facts.contains_key("offline")
+    }
+
     /// Returns true if the broker exits on the unchanged store. A broker that hangs after loading
     /// does not count.
     pub fn fails(&self) -> bool {

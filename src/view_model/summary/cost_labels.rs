@@ -231,6 +231,9 @@ fn describe_harm(
     let key = match (harm, amount) {
         (Harm::LostMessages | Harm::LostRecords, None) => keys::HARM_MAY_LOSE,
         (Harm::Redelivery, Some(_)) if is_lower_bound => keys::HARM_REDELIVERED_AT_LEAST,
+        (Harm::FailedStartup, _) if context.outcome.end.runs_without_directory() => {
+            keys::HARM_OFFLINE
+        }
         (Harm::Hang, _) if context.outcome.end.kind != EndKind::Hangs => keys::HARM_STALLS,
         _ => text_key(harm),
     };

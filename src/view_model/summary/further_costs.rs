@@ -9,12 +9,6 @@ use crate::model::harm::Harm;
 
 pub(super) fn describe(context: &SummaryContext<'_>) -> Option<Sentence> {
     let diagnosis = context.diagnosis;
-    let is_in_headline = |harm| matches!(diagnosis.headline(), Headline::Wait { reason: WaitReason::Harm(named, _), .. } if *named == harm);
-    let next_crash = diagnosis
-        .as_it_is()
-        .map(|ledger| ledger.total.of(Harm::LostByCrash))
-        .filter(|n| *n > 0 && !is_in_headline(Harm::LostByCrash))
-        .map(|n| context.count_sentence(keys::COST_NEXT_CRASH, n));
     let unconsumed = context.losses.unconsumed();
     let unconsumed = unconsumed
         .filter(|n| {
@@ -23,9 +17,26 @@ pub(super) fn describe(context: &SummaryContext<'_>) -> Option<Sentence> {
         .map(|n| context.count_sentence(keys::RECONCILE_UNCONSUMED, n));
     let redelivered = redeliveries(
         context,
-        is_in_headline(Harm::Redelivery) || repeats_in_headline(context) > 0,
+        is_reason_to_wait(context, Harm::Redelivery) || repeats_in_headline(context) > 0,
     );
-    join_sentences([unconsumed, next_crash, redelivered].into_iter().flatten())
+    join_sentences(
+        [unconsumed, next_crash(context), redelivered]
+            .into_iter()
+            .flatten(),
+    )
+}
+
+fn is_reason_to_wait(context: &SummaryContext<'_>, harm: Harm) -> bool {
+    let Headline::Wait { reason, .. } = context.diagnosis.headline() else {
+        return false;
+    };
+    matches!(reason, WaitReason::Harm(named, _) if *named == harm)
+}
+
+pub(super) fn next_crash(context: &SummaryContext<'_>) -> Option<Sentence> {
+    let lost = context.diagnosis.as_it_is()?.total.of(Harm::LostByCrash);
+    (lost > 0 && !is_reason_to_wait(context, Harm::LostByCrash))
+        .then(|| context.count_sentence(keys::COST_NEXT_CRASH, lost))
 }
 
 pub(super) fn redeliveries(context: &SummaryContext<'_>, is_in_headline: bool) -> Option<Sentence> {

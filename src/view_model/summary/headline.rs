@@ -368,7 +368,7 @@ fn attention_headline(context: &SummaryContext<'_>, problem: &Problem) -> Senten
 fn wait_headline(context: &SummaryContext<'_>, reason: WaitReason) -> Sentence {
     let intact = context.losses.intact_lost_user_messages();
     let (key, n) = match reason {
-        WaitReason::Fails if context.outcome.end.facts.contains_key("offline") => {
+        WaitReason::Fails if context.outcome.end.runs_without_directory() => {
             let mut facts = context.outcome.end.facts.clone();
             facts.extend((intact > 0).then(|| ("intact".into(), intact.into())));
             return context.sentence(keys::SUMMARY_WAIT_DIRECTORY_OFFLINE, &facts);

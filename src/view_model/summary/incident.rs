@@ -39,8 +39,10 @@ pub(crate) struct Incident {
     pub repeats_more: bool,
     /// All redeliveries, if the steps change their number.
     pub redeliveries: Option<Sentence>,
-    /// The side effects of the repair, of which the applications' owners must be warned.
-    pub side_effects: Option<Sentence>,
+    /// The side effects of the repair, and what the next crash would lose without it.
+    pub warnings: Vec<Sentence>,
+    /// True if consumers get stuck as it is.
+    pub blocks_consumers: bool,
     /// The destroyed messages that only the startup after the repair reaches.
     pub hidden_losses: u64,
     /// The messages that the steps save. A repair can restore a damaged one.
@@ -53,7 +55,7 @@ pub(crate) struct Incident {
 
 impl Diagnosed<'_> {
     /// Words the diagnosis for a report. The summary leaves the price of the repair to
-    /// [`Incident::side_effects`].
+    /// [`Incident::warnings`].
     pub(crate) fn incident(self, hazards: &[Finding], language: Language) -> (Summary, Incident) {
         let invocation = Invocation::default();
         let context = &SummaryContext::new(self, language, &invocation);
@@ -72,7 +74,12 @@ impl Diagnosed<'_> {
             has_several_harms: harms.len() > 1,
             repeats_more: self.diagnosis.has_uncounted_redeliveries(),
             redeliveries: redeliveries(context),
-            side_effects: price_of_repair(context, keys::EFFECT_FILLERS),
+            warnings: (price_of_repair(context, keys::EFFECT_FILLERS).into_iter())
+                .chain(further_costs::next_crash(context))
+                .collect(),
+            blocks_consumers: harms
+                .iter()
+                .any(|(harm, _)| *harm == Harm::BlockedConsumers),
             hidden_losses: hidden_losses(self.diagnosis.problems()),
             saved_messages: self.diagnosis.saved_messages(),
             has_earlier_loss: opens_with_earlier_loss(context),
@@ -255,7 +262,7 @@ fn harm_key(context: &SummaryContext<'_>, harm: Harm, is_counted: bool) -> Optio
         problems.any(|it| it.finding_with_role(FindingRole::UnreadExpires).is_some())
     };
     Some(match harm {
-        Harm::FailedStartup if end.facts.contains_key("offline") => keys::WOULD_GO_OFFLINE,
+        Harm::FailedStartup if end.runs_without_directory() => keys::WOULD_GO_OFFLINE,
         Harm::FailedStartup if end.kind == EndKind::Refused => keys::WOULD_FAIL,
         Harm::FailedStartup => keys::WOULD_RISK_FAILURE,
         Harm::Hang if end.kind == EndKind::Hangs => keys::WOULD_NEVER_START,

@@ -327,7 +327,8 @@ fn describe_cost(
         },
         (Some(cost), _) if rest == Some(0) => (keys::COST_ALL_SAVED, cost),
         (Some(cost), _) => (keys::COST_SOME_SAVED, cost),
-        (None, Some(cost)) if problems.iter().any(|it| it.hidden_losses > 0) => {
+        (None, Some(mut cost)) if problems.iter().any(|it| it.hidden_losses > 0) => {
+            cost.is_lower_bound = true;
             (keys::COST_EITHER_WAY, cost)
         }
         (None, Some(cost)) if lost(&cost) > 0 => (keys::COST_AFTER_REPAIR, cost),

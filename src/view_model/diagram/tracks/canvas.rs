@@ -376,15 +376,7 @@ impl<'c> Canvas<'c> {
             if row.scale.overlaps(range.from, range.to)
                 && !damage.any(|it| it.from <= range.to && range.from <= it.to)
             {
-                // The label of a hidden fault would name the segment before a missing one.
-                let is_hidden =
-                    (self.pins.hidden_faults_in(log)).any(|(from, _)| from == range.from);
-                let name = if is_hidden {
-                    input.state_name(range.paint).to_string()
-                } else {
-                    label
-                };
-                names.push((range.from, "damage-name", name));
+                names.push((range.from, "damage-name", label));
             }
         }
         if let Some(expiry) = Expiry::of(self, log) {

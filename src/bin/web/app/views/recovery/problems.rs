@@ -103,11 +103,11 @@ pub fn pin_class(tone: Tone) -> String {
     format!("number-pin pin-{}", tone.id())
 }
 
-/// Renders the cost of starting as it is, and the cost after the steps if that is another. Only an
-/// open problem has more than its worst harm.
+/// Renders the cost of starting as it is, and the cost after the steps if that is another. A closed
+/// problem shows only its worst harm, unless the steps leave that as it is.
 fn render_costs(props: &ProblemsProps, costs: &CostLabels, is_open: bool) -> Html {
     let text = |key| props.language.text(key);
-    let [now, after] = if is_open {
+    let [now, after] = if is_open || costs.as_it_is.first() == costs.after_steps.first() {
         costs.joined(props.language)
     } else {
         [&costs.as_it_is, &costs.after_steps]
