@@ -333,3 +333,18 @@ fn a_replay_of_every_message_is_not_given_a_small_total() {
         "{text}"
     );
 }
+
+/// No queue shows the first destroyed message, so the known ones begin after the truncation.
+#[test]
+fn damage_that_begins_in_a_queue_without_files_is_one_cause() {
+    let mut store = Scratch::unpack("report/rocketmq-4-aged");
+    let conf = store.store.join("opt/conf/broker.conf");
+    store.options.push(format!("--conf={}", conf.display()));
+    store.store.push("store");
+    let log = store.store.join("commitlog/00000000000002621440");
+    overwrite(&log, 81_920, &[0; 4096]);
+    fs::remove_dir_all(store.store.join("consumequeue/Tx/1")).unwrap();
+    let text = screen(&store.with("--broker rocketmq-4.9.7 --at 1794381812978 --replicas 1"));
+    assert_eq!(text.matches("of zeros").count(), 1, "{text}");
+    assert!(text.contains("This loses 76 messages"), "{text}");
+}

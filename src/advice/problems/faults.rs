@@ -80,6 +80,9 @@ impl<'o> Log<'o> {
         let intact_end = truncated.as_ref().map(|share| share.offsets.end);
         let intact_end = intact_end.or(self.end()).unwrap_or(i64::MAX);
         let mut truncation = self.truncation(truncated.as_ref());
+        // No intact message separates these offsets from the point of truncation.
+        let first_intact = truncated.as_ref().map(|share| share.offsets.start);
+        let first_gap = (self.end().zip(first_intact)).map_or(0..0, |(from, to)| from..to);
         if let Some(fault) = &mut truncation {
             let has_intact_data = truncated.is_some() || self.truncated_bytes().0 > 0;
             let mut cost = truncated.map(|share| share.cost).unwrap_or_default();
@@ -91,9 +94,14 @@ impl<'o> Log<'o> {
         for mut share in destroyed {
             share.cost.is_lower_bound |= share.offsets.end >= intact_end;
             let (cause, place) = self.cause_of_destroyed(&share, truncation.is_some());
+            let is_in_first_gap =
+                cause.kind.is_damage() && first_gap.contains(&share.offsets.start);
             let mut fault = Problem::new(cause, self.scope(share.offsets), place);
             fault.as_it_is = Some(share.cost);
-            match truncation.as_mut().filter(|it| is_same_fault(it, &fault)) {
+            match truncation
+                .as_mut()
+                .filter(|it| is_in_first_gap || is_same_fault(it, &fault))
+            {
                 Some(truncation) => extend(truncation, &fault),
                 None => faults.push(fault),
             }
