@@ -17,7 +17,6 @@ use super::options::Settings;
 use super::records::{self, RecordDetail, ScanItem};
 use super::redelivery::are_delay_offsets_lost;
 use super::release::{Release, SupportedRelease};
-use super::startup::last_store_time;
 use super::startup::metadata::config;
 use super::startup::record::delay_levels::DelayLevels;
 use crate::broker::RecoveryResult;
@@ -85,7 +84,7 @@ fn suspect_delay_queues(
         return Ok(Vec::new());
     }
     let is_file_lost = are_delay_offsets_lost(outcome);
-    let last_write = last_store_time(outcome);
+    let last_write = running.last_write(outcome)?;
     let levels = DelayLevels::parse_until_error(&settings.message_delay_level);
     let mut suspects = Vec::new();
     for queue in running

@@ -13,7 +13,6 @@ use super::format::topics::SCHEDULE;
 use super::open::parts::is_queue_unknown;
 use super::options::Settings;
 use super::release::Release;
-use super::startup::last_store_time;
 use super::startup::metadata::config;
 use super::startup::record::delay_levels::DelayLevels;
 use crate::broker::RecoveryResult;
@@ -46,7 +45,7 @@ pub(super) fn count_early_deliveries(
     let Some(running) = RunningBroker::new(recovery, release) else {
         return Ok(0);
     };
-    let last_write = last_store_time(outcome).unwrap_or(0);
+    let last_write = running.last_write(outcome)?.unwrap_or(0);
     let counter = EarlyDeliveryCounter {
         running,
         levels: DelayLevels::parse_until_error(&settings.message_delay_level),

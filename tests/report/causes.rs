@@ -12,11 +12,16 @@ use std::fs;
 
 /// A healthy broker of 11 days. The group `g_tmp` was created again, and its retry queue with it.
 pub(super) fn with_history() -> Scratch {
-    let mut store = Scratch::unpack("report/rocketmq-group-recreated");
+    installed("rocketmq-group-recreated").with("--broker rocketmq-5.5.1 --at 1794547858768")
+}
+
+/// Unpacks the only copy of a store, with the settings beside it.
+fn installed(name: &str) -> Scratch {
+    let mut store = Scratch::unpack(&format!("report/{name}"));
     let conf = store.store.join("opt/conf/broker.conf");
     store.options.push(format!("--conf={}", conf.display()));
     store.store.push("store");
-    store.with("--broker rocketmq-5.5.1 --at 1794547858768 --replicas 1")
+    store.with("--replicas 1")
 }
 
 pub(super) fn after_power_cuts() -> Scratch {
@@ -337,14 +342,24 @@ fn a_replay_of_every_message_is_not_given_a_small_total() {
 /// No queue shows the first destroyed message, so the known ones begin after the truncation.
 #[test]
 fn damage_that_begins_in_a_queue_without_files_is_one_cause() {
-    let mut store = Scratch::unpack("report/rocketmq-4-aged");
-    let conf = store.store.join("opt/conf/broker.conf");
-    store.options.push(format!("--conf={}", conf.display()));
-    store.store.push("store");
+    let store = installed("rocketmq-4-aged");
     let log = store.store.join("commitlog/00000000000002621440");
     overwrite(&log, 81_920, &[0; 4096]);
     fs::remove_dir_all(store.store.join("consumequeue/Tx/1")).unwrap();
-    let text = screen(&store.with("--broker rocketmq-4.9.7 --at 1794381812978 --replicas 1"));
+    let text = screen(&store.with("--broker rocketmq-4.9.7 --at 1794381812978"));
     assert_eq!(text.matches("of zeros").count(), 1, "{text}");
     assert!(text.contains("This loses 76 messages"), "{text}");
+}
+
+/// Recovery then scans no message, and so learns no time of the last write.
+#[test]
+fn damage_where_the_scan_begins_does_not_undo_past_deliveries() {
+    let store = installed("rocketmq-5-stopped").with("--broker rocketmq-5.3.3 --at 1795052167421");
+    let log = store.store.join("commitlog/00000000000005767168");
+    overwrite(&log, 0, &[0; 4096]);
+    let findings = json(&store, "recover")["findings"].clone();
+    let mut findings = findings.as_array().unwrap().iter();
+    let lost = findings.find(|it| it["id"] == "hazard-timer-lost").unwrap();
+    // The truncation removes the delivered copies of these, and 130 are in the timer's queue.
+    assert_eq!(lost["facts"]["messages"], 3);
 }

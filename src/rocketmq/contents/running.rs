@@ -10,13 +10,14 @@ use crate::collections::SortedMap;
 use crate::contents::consumer_offsets::LogEnds;
 use crate::decode::num::{java_rem, pos_of, usize_of};
 use crate::decode::{Cursor, num};
-use crate::model::result::outcome::StageName;
+use crate::model::result::outcome::{Outcome, StageName};
 use crate::rocketmq::format::consume_queue::{self, UNIT, Unit};
 use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::format::{dledger, message};
 use crate::rocketmq::records::{self, Record};
 use crate::rocketmq::release::Release;
 use crate::rocketmq::startup::common::mapped_file_queue::{MappedFile, MappedFileQueue};
+use crate::rocketmq::startup::last_store_time;
 use crate::rocketmq::startup::queues::consume_queues::{ConsumeQueue, ConsumeQueues};
 use crate::store::overlay::Overlay;
 use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
@@ -207,6 +208,23 @@ impl<'r> RunningBroker<'r> {
         let record = records::read_record_at(&mut window, &path, file.from, offset);
         let record = record.map_err(|error| error.in_file(path.as_str()))?;
         Ok(record.as_ref().map(read))
+    }
+
+    /// Returns the time of the last message that the log keeps. Recovery scans none if the damage
+    /// is where the scan begins, so the queues are asked then.
+    pub fn last_write(&self, outcome: &Outcome) -> Result<Option<i64>, ReadError> {
+        if let Some(time) = last_store_time(outcome) {
+            return Ok(Some(time));
+        }
+        let mut newest = None;
+        for queue in self.queues() {
+            let end = self.offset_range(&queue.topic, queue.id).max_offset;
+            if end > 0 {
+                newest =
+                    newest.max(self.store_time(&queue.topic, queue.id, end.saturating_sub(1))?);
+            }
+        }
+        Ok(newest)
     }
 
     /// Returns the store time of the message at a queue offset (`getMessageStoreTimeStamp`).

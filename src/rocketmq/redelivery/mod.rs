@@ -19,7 +19,6 @@ use super::format::message::{self, property_value};
 use super::format::{layout, topics};
 use super::records::{self, Record};
 use super::release::Release;
-use super::startup::last_store_time;
 use super::startup::metadata::config;
 use crate::broker::RecoveryResult;
 use crate::collections::{SortedMap, SortedSet};
@@ -74,7 +73,7 @@ pub(crate) fn add_duplicate_delivery_findings(
     // If `delayOffset.json` is unreadable, all delayed messages are delivered again, which another
     // finding already reports.
     if !are_delay_offsets_lost(outcome) {
-        let last_write = last_store_time(outcome).unwrap_or(0);
+        let last_write = running.last_write(outcome)?.unwrap_or(0);
         let delay_offsets = config::read_delay_queue_offsets(original, release.known)?;
         let pending = reader.due_delayed_messages(&delay_offsets, last_write)?;
         let duplicates = reader.find_duplicates(&pending)?;

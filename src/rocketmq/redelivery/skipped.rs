@@ -20,7 +20,6 @@ use crate::rocketmq::format::topics;
 use crate::rocketmq::ids;
 use crate::rocketmq::records::{self, Record, RecordDetail, ScanItem};
 use crate::rocketmq::release::Release;
-use crate::rocketmq::startup::last_store_time;
 use crate::rocketmq::startup::metadata::{config, config_in_rocksdb};
 use crate::store::{ReadError, Store};
 use foldhash::fast::FixedState;
@@ -153,7 +152,7 @@ impl SkippedMessages {
             && lost.unidentified_in(topics::HALF, TRANSACTION_QUEUE) <= Some(0)
             && let Some(next) = read_transaction_check_offsets(&started_on, release)?.half
         {
-            let last_write = last_store_time(&recovery.outcome).unwrap_or(0);
+            let last_write = running.last_write(&recovery.outcome)?.unwrap_or(0);
             let since = last_write.saturating_sub(MAX_HALF_AGE_MS);
             // A queue that loses a half message may not show every use of an offset.
             let places = || match lost.unidentified_in(topics::HALF, TRANSACTION_QUEUE) {

@@ -36,7 +36,7 @@ use super::format::timer::WHEEL_LENGTH;
 use super::open::auxiliary;
 use super::options::Settings;
 use super::release::Release;
-use super::startup::{TIMER_TOPIC, last_store_time};
+use super::startup::TIMER_TOPIC;
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::collections::SortedMap;
 use crate::model::result::outcome::{Fate, FileFate};
@@ -110,7 +110,7 @@ pub fn simulate_recovery(
         recovery.outcome.findings.extend(finding);
         return Ok(());
     }
-    let last_write = last_store_time(&recovery.outcome).unwrap_or(0);
+    let last_write = running.last_write(&recovery.outcome)?.unwrap_or(0);
     let timer =
         recover_and_predict_deliveries(original, &running, &settings, last_write, options.at)?;
     add_to_recovery(recovery, timer);
