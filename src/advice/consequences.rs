@@ -424,8 +424,8 @@ fn counted(cost: Option<&Cost>) -> Harms {
     if harms.contains_key(&Harm::LostMessages) {
         harms.remove(&Harm::LostIndex);
     }
-    // In a commit log, such a transaction is one of the lost messages.
-    if cost.is_some_and(|cost| !cost.topics.is_empty()) {
+    // Such a transaction is one of those messages.
+    if cost.is_some_and(Cost::loses_messages_of_commit_log) {
         harms.remove(&Harm::ChangedTransactions);
     }
     // The broker's own records are worth a line only if no message of the user is affected.

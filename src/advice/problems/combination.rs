@@ -5,7 +5,8 @@ use super::findings::identity;
 use super::intended::is_intended;
 use super::join::{attach, position_of};
 use super::repaired::RepairedScopes;
-use super::startup::{StartupProblems, remedy_for};
+use super::side_effects::add_side_effects;
+use super::startup::remedy_for;
 use crate::collections::SortedSet;
 use crate::model::Scope;
 use crate::model::edit::Edit;
@@ -29,7 +30,7 @@ pub(crate) fn combine(
 ) -> Vec<Problem> {
     let mut lists = Vec::from_iter(plans.iter_mut().map(|plan| {
         let mut problems = plan.problems.take().unwrap_or_default();
-        StartupProblems::add_side_effects(&mut problems, plan);
+        add_side_effects(&mut problems, plan);
         problems
     }));
     let unrepaired = plans.iter().position(Plan::is_unrepaired);

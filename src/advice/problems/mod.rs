@@ -11,6 +11,7 @@
 //! | `damaged_bytes` | Finds the damage that a finding overlaps. |
 //! | `join` | Puts each finding under its cause. |
 //! | `startup` | Lists the problems of one startup, with their costs. |
+//! | `side_effects` | Divides the harms that a plan counts as a whole among them. |
 //! | `combination` | Joins the startups' problems, and gives each its remedies. |
 //! | `repaired` | Finds the problems that a plan's scopes overlap. |
 //! | `intended` | Recognises what a repair has done on purpose. |
@@ -23,6 +24,7 @@ pub(super) mod findings;
 mod intended;
 mod join;
 mod repaired;
+mod side_effects;
 mod startup;
 mod tally;
 mod unrecorded;

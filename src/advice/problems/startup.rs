@@ -21,22 +21,6 @@ use crate::model::result::plan::Plan;
 use crate::model::result::problem::{Cause, CauseKind, Origin, Problem, Remedy};
 use crate::model::{Fact, Finding, Location, Outcome, Severity, Step};
 
-/// The harms that a plan counts as a whole, and not message by message.
-const SIDE_EFFECTS: [Harm; 12] = [
-    Harm::AbortedDelivered,
-    Harm::BlockedConsumers,
-    Harm::StuckTransactions,
-    Harm::LostMetadata,
-    Harm::ShiftedInternalOffsets,
-    Harm::ChangedTransactions,
-    Harm::EarlyDelivery,
-    Harm::ShiftedOffsets,
-    Harm::LostByCrash,
-    Harm::Redelivery,
-    Harm::LostIndex,
-    Harm::Retention,
-];
-
 /// The problems of one startup. Their cost `as_it_is` is that of this startup.
 pub(crate) struct StartupProblems<'s> {
     outcome: &'s Outcome,
@@ -81,76 +65,6 @@ impl<'s> StartupProblems<'s> {
         if let Some(problem) = self.problems.get_mut(index) {
             let cost = problem.as_it_is.get_or_insert_default();
             cost.destroyed.add(&deletion.destroyed);
-        }
-    }
-
-    /// Gives the `problems` of `plan` the side effects that it counts. A problem gets as many as
-    /// its findings have counted. The rest goes to a problem with a finding about that harm, or
-    /// else to the first fault.
-    pub(super) fn add_side_effects(problems: &mut Vec<Problem>, plan: &Plan) {
-        for harm in SIDE_EFFECTS {
-            let is_of_harm = |finding: &&Finding| {
-                if finding.is(FindingRole::OutdatedRepair) {
-                    return harm == Harm::BlockedConsumers;
-                }
-                finding.harm() == Some(harm)
-            };
-            let mut rest = plan.amount_of(harm);
-            if rest == 0 {
-                continue;
-            }
-            let mut uncounted = None;
-            let mut first = None;
-            for (index, problem) in problems.iter_mut().enumerate() {
-                let findings = problem.findings.iter().filter(is_of_harm);
-                let Some(count) = findings.map(Finding::affected_messages).max() else {
-                    continue;
-                };
-                first = first.or(Some(index));
-                uncounted = uncounted.or(count.is_none().then_some(index));
-                let share = count
-                    .filter(|_| harm == Harm::Redelivery)
-                    .unwrap_or(0)
-                    .min(rest);
-                rest = rest.saturating_sub(share);
-                problem
-                    .as_it_is
-                    .get_or_insert_default()
-                    .add_harm(harm, share);
-            }
-            if harm == Harm::BlockedConsumers && first.is_none() {
-                rest = block_at_kept_damage(problems, rest);
-            }
-            // The next crash truncates the log at the damage that this startup keeps.
-            let kept =
-                (problems.iter()).position(|it| harm == Harm::LostByCrash && keeps_damage(it));
-            let fault = || kept.or_else(|| problems.iter().position(Problem::is_log_fault));
-            let finding = || {
-                problems
-                    .iter()
-                    .position(|problem| problem.origin == Origin::Fault)
-            };
-            let index = match uncounted.or(first).or_else(fault) {
-                _ if rest == 0 => continue,
-                Some(index)
-                    if first.is_some() || harm.ranks_plans() || harm == Harm::Redelivery =>
-                {
-                    index
-                }
-                // Any broker has these, so they need no cause.
-                _ if !harm.ranks_plans() => continue,
-                _ => finding().unwrap_or(problems.len()),
-            };
-            if index == problems.len() {
-                let cause = Cause::new(CauseKind::SideEffect, facts! {});
-                problems.push(Problem::new(cause, Scope::Store, None));
-            }
-            if let Some(problem) = problems.get_mut(index) {
-                problem
-                    .as_it_is
-                    .get_or_insert_default()
-                    .add_harm(harm, rest);
-            }
         }
     }
 
@@ -302,22 +216,6 @@ impl<'s> StartupProblems<'s> {
             })
             .or_else(|| by_finding(&|_| !lacks_files))
     }
-}
-
-fn keeps_damage(problem: &Problem) -> bool {
-    problem.cause.kind == CauseKind::UndetectedDamage
-}
-
-/// Divides the `places` at which consumers get stuck among the damaged bytes that recovery keeps,
-/// because they pass a gap. Returns the number of places that are left.
-fn block_at_kept_damage(problems: &mut [Problem], mut places: u64) -> u64 {
-    let mut kept = problems.iter_mut().filter(|it| keeps_damage(it)).peekable();
-    while let Some(problem) = kept.next() {
-        let share = kept.peek().map_or(places, |_| places.min(1));
-        (problem.as_it_is.get_or_insert_default()).add_harm(Harm::BlockedConsumers, share);
-        places = places.saturating_sub(share);
-    }
-    places
 }
 
 fn restarts(finding: &Finding, queue: &str) -> bool {

@@ -408,6 +408,10 @@ impl Cost {
         }
     }
 
+    pub(crate) fn loses_messages_of_commit_log(&self) -> bool {
+        !self.topics.is_empty()
+    }
+
     pub fn add(&mut self, other: &Self) {
         self.torn_bytes = self.torn_bytes.saturating_add(other.torn_bytes);
         self.is_lower_bound |= other.is_lower_bound;
