@@ -337,6 +337,7 @@ impl StartupContext<'_> {
             timer_deliveries: Vec::new(),
             destroyed_deliveries: Default::default(),
             waited_from: self.reput.waited_from,
+            newest_in_queues: Default::default(),
             log: self.log,
             queues: self.queues,
             in_rocksdb: self.rocksdb.is_some(),

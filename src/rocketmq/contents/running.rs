@@ -21,6 +21,7 @@ use crate::rocketmq::startup::last_store_time;
 use crate::rocketmq::startup::queues::consume_queues::{ConsumeQueue, ConsumeQueues};
 use crate::store::overlay::Overlay;
 use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
+use std::cell::OnceCell;
 use std::collections::BTreeSet;
 use std::ops::Range;
 use std::rc::Rc;
@@ -54,6 +55,8 @@ pub(crate) struct BrokerStateAfterStartup {
     pub destroyed_deliveries: SortedMap<i64, MessageKeys>,
     /// In controller mode, the log range that was not dispatched until the broker became master.
     pub waited_from: Option<(i64, i64)>,
+    /// The result of [`RunningBroker::last_write`], once the queues have been read for it.
+    pub(crate) newest_in_queues: OnceCell<Option<i64>>,
 }
 
 /// One read of the commit log by the timer.
@@ -216,6 +219,9 @@ impl<'r> RunningBroker<'r> {
         if let Some(time) = last_store_time(outcome) {
             return Ok(Some(time));
         }
+        if let Some(newest) = self.memory.newest_in_queues.get() {
+            return Ok(*newest);
+        }
         let mut newest = None;
         for queue in self.queues() {
             let end = self.offset_range(&queue.topic, queue.id).max_offset;
@@ -224,7 +230,7 @@ impl<'r> RunningBroker<'r> {
                     newest.max(self.store_time(&queue.topic, queue.id, end.saturating_sub(1))?);
             }
         }
-        Ok(newest)
+        Ok(*self.memory.newest_in_queues.get_or_init(|| newest))
     }
 
     /// Returns the store time of the message at a queue offset (`getMessageStoreTimeStamp`).

@@ -17,7 +17,6 @@ use crate::rocketmq::format::topics;
 use crate::rocketmq::ids;
 use crate::rocketmq::options::file::key_in_release;
 use crate::rocketmq::options::{DEFAULT_MAX_MESSAGE_SIZE, TIMER_SKIPS_ERRORS};
-use crate::rocketmq::startup::last_store_time;
 use crate::rocketmq::timer::{self, TIMER_QUEUE};
 use crate::store::ReadError;
 use std::collections::BTreeSet;
@@ -163,7 +162,7 @@ impl Rehearsal<'_> {
             return Ok(None);
         };
         // A startup time before the last message is only a question about the past.
-        let now = startup.max(last_store_time(self.outcome).unwrap_or(0));
+        let now = startup.max(self.running.last_write(self.outcome)?.unwrap_or(0));
         let time = timer::read_checkpoint(self.running.disk)?.last_read_time_ms;
         let path = timer::checkpoint_file();
         let facts = facts! { path = &path, time = time };

@@ -167,9 +167,6 @@ pub(super) fn log_ranges_at(
     scale: &Scale,
 ) -> Vec<PaintedRange> {
     let mut spans = scanned_log_ranges(input, state, scale);
-    for (from, to) in input.data.losses.filled.iter().filter(|_| is_final) {
-        paint_over(&mut spans, PaintedRange::new(*from, *to, Paint::Filler));
-    }
     let damaged = damage::painted(input, "");
     for (class, LossRange { from, to, .. }) in loss_ranges(input, &input.data.losses.log) {
         let is_measured = || damaged.iter().any(|range| range.within(from, to).is_some());
@@ -177,9 +174,11 @@ pub(super) fn log_ranges_at(
             && class > LossClass::Unreachable
             && !(class == LossClass::Destroyed && is_measured())
         {
-            let paint = damage::paint_of_loss(input, class, (from, to));
-            paint_over(&mut spans, PaintedRange::new(from, to, paint));
+            paint_over(&mut spans, PaintedRange::new(from, to, Paint::Loss(class)));
         }
+    }
+    for (from, to) in input.data.losses.filled.iter().filter(|_| is_final) {
+        paint_over(&mut spans, PaintedRange::new(*from, *to, Paint::Filler));
     }
     for range in damaged {
         paint_over(&mut spans, range);

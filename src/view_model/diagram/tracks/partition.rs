@@ -18,9 +18,10 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) -> Option<i64> {
     let (input, options) = (canvas.input, canvas.options);
     partition_list::draw(canvas);
     let log = PartitionLog::named(&input, options.log)?;
+    let of_files = log.painted_ranges(options.state, options.is_final);
+    let ranges = problems::with_damage(canvas, &log, of_files.clone());
     // Its row in the list already says that it has no records.
-    let has_ranges = !problems::ranges_with_damage(canvas, &log).is_empty();
-    if canvas.is_summary && !has_ranges {
+    if canvas.is_summary && ranges.is_empty() {
         return None;
     }
     let heading = canvas.next_line(LINE + 6.0);
@@ -54,7 +55,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) -> Option<i64> {
         .filter(|segment| scale.overlaps(segment.from, segment.to))
         .collect();
     let starts: Vec<i64> = visible.iter().map(|segment| segment.from).collect();
-    canvas.draw_log(segment_ranges(canvas, &log, &visible), &starts);
+    canvas.draw_log(segment_ranges(canvas, ranges, &of_files, &visible), &starts);
     let row = canvas.next_row(2.0, ROW_HEIGHT + 3.0);
     let name = input.language.text(keys::TRACKS_INDEXES);
     let ranges = index_ranges(canvas, &log, &visible);
@@ -79,17 +80,18 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) -> Option<i64> {
     end
 }
 
-/// Splits the partition's ranges at the segments, and labels each part with its file.
+/// Splits the partition's `ranges` at the segments, and labels each part with its file. The ranges
+/// `of_files` lack the damage that only a problem shows.
 fn segment_ranges(
     canvas: &Canvas<'_>,
-    log: &PartitionLog<'_>,
+    ranges: Vec<PaintedRange>,
+    of_files: &[PaintedRange],
     segments: &[&Segment<'_>],
 ) -> Vec<LabelledRange> {
     let (input, state) = (&canvas.input, canvas.options.state);
     let files_end = segments.last().map_or(i64::MIN, |segment| segment.to);
     let mut labelled = Vec::new();
-    let of_files = log.painted_ranges(state, canvas.options.is_final);
-    for range in problems::ranges_with_damage(canvas, log) {
+    for range in ranges {
         let what = input.state_name(range.paint);
         // Such a mark can stand for a missing segment, within the offsets of the one before it.
         let is_only_marked = !(of_files.iter())

@@ -106,10 +106,8 @@ fn draw_list_row(canvas: &mut Canvas<'_>, row: &DiagramRow<'_>) {
             let log = PartitionLog::new(&input, member);
             let (from, to) = log.extent();
             track.scale = Scale::new(from, to, track.scale.width);
-            let mut shapes = bars(
-                &track,
-                problems::ranges_with_damage(canvas, &log).into_iter(),
-            );
+            let ranges = problems::with_damage(canvas, &log, log.painted_ranges(state, is_final));
+            let mut shapes = bars(&track, ranges.into_iter());
             shapes.extend(Expiry::of(canvas, log.name).and_then(|it| it.draw(&track)));
             shapes
         }

@@ -60,10 +60,13 @@ pub(super) fn draw_above_log(canvas: &mut Canvas<'_>) {
     }
 }
 
-/// Returns the coloured ranges of a partition. They include the damage that loses no known record,
-/// as in a compacted log, which only its problem shows.
-pub(super) fn ranges_with_damage(canvas: &Canvas<'_>, log: &PartitionLog<'_>) -> Vec<PaintedRange> {
-    let mut ranges = log.painted_ranges(canvas.options.state, canvas.options.is_final);
+/// Adds to the `ranges` of a partition the damage that loses no known record, as in a compacted
+/// log, which only its problem shows.
+pub(super) fn with_damage(
+    canvas: &Canvas<'_>,
+    log: &PartitionLog<'_>,
+    mut ranges: Vec<PaintedRange>,
+) -> Vec<PaintedRange> {
     for (from, to) in (canvas.pins.hidden_faults_in(log.name)).filter(|_| canvas.options.is_final) {
         paint_over(&mut ranges, PaintedRange::new(from, to, DESTROYED));
     }
