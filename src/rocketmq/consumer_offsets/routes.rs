@@ -61,10 +61,16 @@ fn unconfigured_topics<'q>(
             continue;
         }
         let topic = topics.entry(&queue.topic).or_default();
-        topic.queue_count = topic
-            .queue_count
-            .max(i64::from(queue.queue_id).saturating_add(1));
         topic.messages = topic.messages.saturating_add(pos_of(messages));
+    }
+    // It also had the queues that are empty now, or of which only a committed offset is left.
+    let of_files = queues.iter().map(|queue| (&queue.topic, queue.queue_id));
+    let of_groups = (tables.positions.iter())
+        .flat_map(|((_, topic), offsets)| offsets.keys().map(move |id| (topic, *id)));
+    for (name, id) in of_files.chain(of_groups) {
+        if let Some(topic) = topics.get_mut(name.as_str()) {
+            topic.queue_count = topic.queue_count.max(i64::from(id).saturating_add(1));
+        }
     }
     topics
 }
