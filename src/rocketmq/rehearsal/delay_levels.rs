@@ -1,8 +1,9 @@
 //! Walks each delay level from its offset in `delayOffset.json`.
 
 use super::Rehearsal;
+use crate::collections::Order;
 use crate::facts;
-use crate::model::{Finding, Location, Scope, Severity};
+use crate::model::{Fact, Finding, Location, Scope, Severity};
 use crate::rocketmq::format::{layout, topics};
 use crate::rocketmq::ids;
 use crate::rocketmq::startup::metadata::config::read_delay_queue_offsets;
@@ -29,10 +30,10 @@ impl Rehearsal<'_> {
         }))
     }
 
-    /// Reports a level that resumes before the first entry of its queue in RocksDB.
+    /// Reports the levels that resume before the first entry of their queues in RocksDB.
     /// `ScheduleMessageService#executeOnTimeUp` then throws and retries forever, because
     /// `#correctDelayOffset` leaves out the levels that `delayOffset.json` lacks.
-    pub(super) fn level_without_offset(&self) -> Result<Option<Finding>, ReadError> {
+    pub(super) fn levels_without_offset(&self) -> Result<Option<Finding>, ReadError> {
         let is_affected = self.settings.has_rocksdb_queues() && self.release.is_since("5.3.3");
         if !is_affected || !layout::has_config(self.store) {
             return Ok(None);
@@ -42,18 +43,46 @@ impl Rehearsal<'_> {
         let levels = running
             .queues()
             .filter(|queue| queue.topic == topics::SCHEDULE);
+        let mut stopped = Vec::new();
         for queue in levels.filter(|queue| !stored.contains_key(&queue.id)) {
             let first = running.offset_range(topics::SCHEDULE, queue.id).min_offset;
             let entry = running.entry_ignoring_min_offset(topics::SCHEDULE, queue.id, 0)?;
             if first > 0 && !entry.is_some_and(|entry| entry.is_valid()) {
-                let path = layout::delay_offset_file();
-                let level = queue.id.saturating_add(1);
-                let facts = facts! { path = &path, level = level, offset = first };
-                let place = Some(Location::whole(&path, 0));
-                let id = ids::DELAY_OFFSET_UNSET;
-                return Ok(Some(Finding::new(id, Severity::Warning, place, facts)));
+                stopped.push((i64::from(queue.id).saturating_add(1), first));
             }
         }
-        Ok(None)
+        stopped.order();
+        let Some((&(level, offset), others)) = stopped.split_first() else {
+            return Ok(None);
+        };
+        let path = layout::delay_offset_file();
+        let mut facts = facts! { path = &path, level = level, offset = offset };
+        let waiting = (stopped.iter()).filter_map(|(level, _)| self.waiting_messages(*level));
+        if let waiting @ 1.. = waiting.fold(0, i64::saturating_add) {
+            facts.extend(facts! { waiting = waiting });
+        }
+        if !others.is_empty() {
+            let entries = Vec::from_iter(others.iter().map(|(level, at)| format!("{level}:{at}")));
+            facts
+                .extend(facts! { levels = stopped.len(), entries = Fact::word(entries.join(",")) });
+        }
+        let (id, place) = (ids::DELAY_OFFSET_UNSET, Location::whole(&path, 0));
+        Ok(Some(Finding::new(
+            id,
+            Severity::Warning,
+            Some(place),
+            facts,
+        )))
+    }
+
+    /// Counts the messages that a level has yet to deliver, if the log was searched for that.
+    fn waiting_messages(&self, level: i64) -> Option<i64> {
+        let findings = self.outcome.findings.iter();
+        let mut lags = findings.filter(|finding| finding.id == ids::DELAY_OFFSET_BEHIND);
+        lags.find_map(|finding| {
+            let number = |name| finding.facts.get(name)?.as_number();
+            let waiting = number("end")?.saturating_sub(number("right")?);
+            (number("level")? == level).then_some(waiting)
+        })
     }
 }

@@ -144,7 +144,7 @@ impl<'r> Rehearsal<'r> {
                 }
             }
         }
-        stops.findings.extend(self.level_without_offset()?);
+        stops.findings.extend(self.levels_without_offset()?);
         stops.findings.extend(self.stalled_level(&delayed)?);
         self.walk_timer(&timed, refills_log, &mut stops)?;
         Ok(stops)

@@ -2,23 +2,19 @@
 
 use super::SummaryContext;
 use crate::advice::Problem;
-use crate::collections::{Order, SortedMap, SortedSet};
+use crate::collections::{SortedMap, SortedSet};
 use crate::language::FindingText;
 use crate::model::harm::Harm;
 
-/// Returns the text `kind` for each such harm of `problems`.
+/// Returns the text `kind` for each such harm that `problems` do as it is.
 pub(super) fn of_problems<'p>(
     context: &SummaryContext<'_>,
     kind: FindingText,
     problems: impl IntoIterator<Item = &'p Problem>,
 ) -> Vec<(Harm, String)> {
-    let mut findings: Vec<_> = problems.into_iter().flat_map(|it| &it.findings).collect();
-    // The causes have the counts from before the repair.
-    findings.order_by_key(|finding| finding.is_after_repair());
     let mut ids = SortedSet::new();
-    findings
-        .into_iter()
-        .filter(|finding| ids.insert(&finding.id))
+    (problems.into_iter().flat_map(|it| &it.findings))
+        .filter(|finding| !finding.is_after_repair() && ids.insert(&finding.id))
         .filter_map(|it| Some((it.harm()?, context.finding_text(kind, it)?.to_string())))
         .collect()
 }
