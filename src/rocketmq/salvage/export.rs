@@ -18,6 +18,7 @@ use crate::rocketmq::advisor::{LowestCommittedOffsets, simulated_release, visit_
 use crate::rocketmq::analysis::losses::identity::MessageForm;
 use crate::rocketmq::consumer_offsets::tables::ConfigTables;
 use crate::rocketmq::contents::inspect::settings_of;
+use crate::rocketmq::contents::key_index::KeyIndex;
 use crate::rocketmq::format::message::{self, RecordHeaderAndBody, Transaction, property_value};
 use crate::rocketmq::format::{body, topics};
 use crate::rocketmq::options::{BROKER_NAME, Settings};
@@ -510,7 +511,7 @@ impl Exporter<'_> {
         let Some(key) = property(record, "UNIQ_KEY") else {
             return Ok(false);
         };
-        let index = timer::KeyIndex {
+        let index = KeyIndex {
             store: self.store,
             settings: &self.settings,
         };

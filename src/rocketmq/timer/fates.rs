@@ -11,7 +11,6 @@ use super::deliver::{
     DequeuedMessages, MAGIC_DEFAULT, MAX_MESSAGES_READ, ReenqueuedMessages, TimerActivity,
     TimerEntry,
 };
-use super::destroyed_copies::KeyIndex;
 use super::log::{ScanMode, scan_file};
 use super::messages::{TIMER_QUEUE, TimerProperties, message_location, read_scheduled};
 use super::recover::TimerStore;
@@ -19,6 +18,7 @@ use crate::collections::SortedMap;
 use crate::decode::num::{pos_of, usize_of};
 use crate::model::Location;
 use crate::rocketmq::analysis::losses::log_search::LogSearch;
+use crate::rocketmq::contents::key_index::KeyIndex;
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::timer::MAGIC_DELETE;
 use crate::rocketmq::records::{self, RecordDetail, ScanItem};

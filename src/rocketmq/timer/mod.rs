@@ -21,7 +21,6 @@ mod pointers;
 mod recover;
 mod wheel;
 
-pub(crate) use destroyed_copies::KeyIndex;
 pub(crate) use enqueued::{lacks_only_queue_entry, remove_enqueued};
 pub(crate) use log::timer_log_dir;
 pub(crate) use messages::TIMER_QUEUE;
@@ -29,6 +28,7 @@ pub(crate) use pointers::clear_pointers;
 pub(crate) use recover::{checkpoint_file, read_checkpoint};
 
 use super::contents::inspect::settings_of;
+use super::contents::key_index::KeyIndex;
 use super::contents::running::{BrokerStateAfterStartup, MessageKeys, RunningBroker, TimerRead};
 use super::format::auxiliary::AuxiliaryStore;
 use super::format::layout;

@@ -109,6 +109,7 @@ pub(super) fn describe_consequences(context: &SummaryContext<'_>, problem: &Prob
             && !finding.is_item()
             && !repeats_cause(finding)
             && !problem.is_counted_by_fault(finding)
+            && !is_among_losses(problem, finding)
             && !finding.is(FindingRole::RestartsQueues)
             && (names_own_group || !is_of_brokers_own_group(finding))
     });
@@ -140,6 +141,19 @@ pub(super) fn describe_consequences(context: &SummaryContext<'_>, problem: &Prob
         Some(lead.then(join_sentences(findings.into_iter().map(describe))?))
     });
     join_sentences(groups).unwrap_or_default()
+}
+
+/// Returns true if the count of a fault's losses includes the timed messages of `finding`. A second
+/// count would read as a further loss.
+fn is_among_losses(problem: &Problem, finding: &Finding) -> bool {
+    let counts = finding.affected_messages().zip(problem.lost_as_it_is());
+    // Messages that producers have yet to send have no places, and are in no count.
+    let are_stored = (finding.hazard.as_ref()).is_some_and(|it| !it.places.is_empty());
+    problem.is_log_fault()
+        && finding.is(FindingRole::SkipsTimers)
+        && are_stored
+        && !finding.is_after_repair()
+        && counts.is_some_and(|(timed, lost)| (1..=lost).contains(&timed))
 }
 
 /// Returns true if the steps repair the store, and nothing of the finding's harm remains: the plan

@@ -10,7 +10,7 @@ use super::identity::{
     MessageForm, StagedKey, WaitingMessages, may_follow_staged_message, possible_original_topics,
 };
 use crate::collections::{Order, SortedMap};
-use crate::model::result::losses::{Loss, LossKind};
+use crate::model::result::losses::{Loss, LossFate, LossKind};
 use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::format::message::{self, property_value};
 use crate::rocketmq::format::topics;
@@ -50,7 +50,7 @@ pub(crate) fn count_intact_user_messages(
         }
         Ok(())
     })?;
-    classifier.report_remaining_pending_losses();
+    classifier.report_remaining_pending_losses(|_, _| Ok(None))?;
     Ok(count)
 }
 
@@ -61,6 +61,8 @@ struct UserLoss {
     id: Option<u64>,
     /// For a retry, the identities that its original may have. Otherwise it is empty.
     original_ids: Vec<u64>,
+    /// The topic of a timed message that is never delivered.
+    undelivered_to: Option<String>,
 }
 
 impl UserLoss {
@@ -79,7 +81,9 @@ impl UserLoss {
                 .collect(),
             _ => Vec::new(),
         };
+        let undelivered_to = real_topic.filter(|_| loss.fate == LossFate::Undelivered);
         Self {
+            undelivered_to: undelivered_to.map(str::to_owned),
             loss,
             id: original_ids
                 .first()
@@ -118,6 +122,8 @@ pub(super) struct LossClassifier<'v> {
     listed: MessageIds,
     /// For each queue of the schedule topic, the offset up to which the broker has delivered it.
     delivered: BTreeMap<i32, i64>,
+    /// The intact originals of destroyed messages, by the log offsets of those.
+    originals: SortedMap<i64, Loss>,
     /// True if a half message is lost that nobody needs any more, and so was not reported.
     pub has_spent_half: bool,
     visit: &'v mut dyn FnMut(Loss),
@@ -133,6 +139,7 @@ impl<'v> LossClassifier<'v> {
             decided: BTreeSet::new(),
             listed: MessageIds::default(),
             delivered,
+            originals: SortedMap::new(),
             has_spent_half: false,
             visit,
         }
@@ -187,7 +194,14 @@ impl<'v> LossClassifier<'v> {
 
     /// Classifies and reports a lost message. A delayed, timer or half message is held back,
     /// because a later copy may follow in the log. `record` is `None` if it is destroyed.
-    pub fn add(&mut self, loss: Loss, record: Option<&Record<'_>>) {
+    pub fn add(&mut self, mut loss: Loss, record: Option<&Record<'_>>) {
+        // A producer never learns the queue offset of a timed message, so it needs the keys.
+        if let Some(original) = loss
+            .physical_offset
+            .and_then(|at| self.originals.remove(&at))
+        {
+            (loss.keys, loss.uniq_key) = (original.keys, original.uniq_key);
+        }
         if topics::is_deferred_delivery_topic(&loss.topic) {
             self.add_staged(loss, record);
         } else if topics::is_internal(&loss.topic) {
@@ -246,13 +260,25 @@ impl<'v> LossClassifier<'v> {
     }
 
     /// Reports the lost delayed, timer and half messages that have no later copy in the log. They
-    /// had not been delivered, so they count as user messages.
-    pub fn report_remaining_pending_losses(&mut self) {
+    /// count as user messages, unless `destroyed_copy` finds the log offset of a timed message's
+    /// copy in its topic. That copy is a loss of its own.
+    pub fn report_remaining_pending_losses(
+        &mut self,
+        mut destroyed_copy: impl FnMut(&Loss, &str) -> Result<Option<i64>, ReadError>,
+    ) -> Result<(), ReadError> {
         let mut pending: Vec<_> = std::mem::take(&mut self.staged).into_values().collect();
         pending.order_by_key(|pending| pending.loss.physical_offset);
-        for loss in pending {
-            self.emit_user_loss(loss);
+        for lost in pending {
+            if let Some(topic) = &lost.undelivered_to
+                && let Some(copy) = destroyed_copy(&lost.loss, topic)?
+            {
+                self.originals.insert(copy, lost.loss.clone());
+                self.emit(lost.loss, LossKind::Internal);
+            } else {
+                self.emit_user_loss(lost);
+            }
         }
+        Ok(())
     }
 
     /// Emits the loss of a user message. A retry counts as internal if the original message is

@@ -16,6 +16,7 @@
 //! | `recovered_log` | reads the recovered log |
 //! | `identity` | recognises the stored forms of one message |
 //! | `kinds` | decides whether a lost record is a user message |
+//! | `truncated_copies` | finds the destroyed copy of a timed message, after the log's end |
 //! | `misplaced_records` | finds intact records that store a wrong queue or queue offset |
 
 mod corrupt_ranges;
@@ -28,6 +29,7 @@ pub(crate) mod log_search;
 mod misplaced_records;
 mod queues;
 mod recovered_log;
+mod truncated_copies;
 
 pub(crate) use kinds::count_intact_user_messages;
 pub use misplaced_records::{MisplacedRecord, misplaced};
@@ -38,6 +40,7 @@ use crate::decode::num::{long_of, pos_of, u64_of};
 use crate::model::edit::{self, Edit};
 use crate::model::result::losses::{Loss, LossEvidence, LossFate, Slot};
 use crate::model::{Finding, Location, Outcome, Progress};
+use crate::rocketmq::contents::key_index::KeyIndex;
 use crate::rocketmq::contents::running::BrokerStateAfterStartup;
 use crate::rocketmq::format::consume_queue::Unit;
 use crate::rocketmq::format::layout::{FileRole, Layout, QueueKey};
@@ -62,6 +65,7 @@ use queues::{ConsecutiveMessages, QueueBeforeAndAfterRecovery, RecordQueueResolv
 use recovered_log::RecoveredLog;
 use std::collections::BTreeSet;
 use std::ops::Range;
+use truncated_copies::TruncatedCopies;
 
 /// The number of bytes read between two progress reports.
 const PROGRESS_INTERVAL_BYTES: u64 = 8 << 20;
@@ -205,6 +209,13 @@ pub(crate) fn scan_losses(
     };
     let on_bytes_read = progress_reporter(used_log_bytes(input, &recovery.outcome), progress);
     let data_end = finder.scan_records(&mut queues, on_bytes_read)?;
+    let index = KeyIndex {
+        store: normalized,
+        settings,
+    };
+    let mut copies = TruncatedCopies::new(index, &recovery.outcome, log_range.end);
+    (finder.classifier)
+        .report_remaining_pending_losses(|loss, topic| copies.find(loss, topic, &mut queues))?;
     finder.scan_queues(&mut queues, data_end, memory)?;
     finder.defects.restarted = finder.former.restarted_queue_finding();
     finder.defects.lacks_spent_half = finder.classifier.has_spent_half;
@@ -439,7 +450,6 @@ impl<'s> LossFinder<'_, 's> {
         for loss in std::mem::take(&mut self.unidentified_tail) {
             self.report_loss_without_record(loss);
         }
-        self.classifier.report_remaining_pending_losses();
         Ok(data_end)
     }
 
