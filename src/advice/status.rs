@@ -6,7 +6,7 @@ use crate::contents::replicas::ReplicaComparison;
 use crate::model::finding::FindingRole;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::check_report::CheckReport;
-use crate::model::result::losses::LossCount;
+use crate::model::result::losses::{LossCount, LossTotals};
 use crate::model::result::outcome::EndKind;
 use crate::model::result::plan::Plan;
 use crate::model::result::problem::{CauseKind, Origin, Problem, Remedy};
@@ -46,6 +46,12 @@ impl Status {
         let mut plan = Plan::default();
         plan.expect.losses = count.copied();
         Grounds::new(outcome, Some(&[plan])).status_for(Concern::Losses)
+    }
+
+    /// Like [`Self::of_losses`], for a list that may lack some.
+    #[doc(hidden)]
+    pub fn of_totals(outcome: &Outcome, totals: &LossTotals) -> Self {
+        Self::of_losses(outcome, totals.count.as_ref()).max(Self::attention_if(totals.unlisted > 0))
     }
 
     /// Returns the status of a search for damage.

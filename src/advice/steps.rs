@@ -12,7 +12,7 @@ use crate::model::result::basis::PremiseState;
 use crate::model::result::damage::DamageKind;
 use crate::model::result::plan::{FROM_BACKUP, Plan};
 use crate::model::result::problem::{Problem, Remedy};
-use crate::model::{Facts, Finding, Severity, ids};
+use crate::model::{Facts, Finding, Scope, Severity, ids};
 use std::slice;
 
 /// One thing to do.
@@ -62,6 +62,7 @@ impl AdvisedStep {
             StepKind::Apply(remedies) | StepKind::AfterStartup(remedies) => {
                 has_role(remedies, role)
             }
+            StepKind::RewriteCompacted => role == FindingRole::UnlistedLoss,
             _ => false,
         }
     }
@@ -114,6 +115,8 @@ pub(crate) enum StepKind {
     AfterStartup(Vec<Remedy>),
     /// Send the exported messages again.
     Resend,
+    /// Write the current values of compacted logs again, whose lost records cannot be listed.
+    RewriteCompacted,
 }
 
 /// What to do, and what that assumes.
@@ -322,7 +325,9 @@ impl Grounds<'_> {
             .then(|| follow_up(&lists, StepKind::ExportIntact(intact)));
         let mut resend = (export.as_ref()).map(|_| follow_up(&lists, StepKind::Resend));
         // Producers have nothing to send if the export has every lost message.
-        let needs_list = export.is_none() || !self.are_all_losses_intact();
+        let is_exported = export.is_some() && self.are_all_losses_intact();
+        let rewrite = self.rewrite_of_compacted_logs();
+        let needs_list = !is_exported && (rewrite.is_none() || self.has_losses_to_list());
         steps.extend(lists.into_iter().filter(|_| needs_list));
         steps.extend(export.into_iter().chain(repairs));
         steps.extend(self.steps_in(Phase::Settings));
@@ -350,7 +355,26 @@ impl Grounds<'_> {
         later.extend(self.remedy_after_rebuild().map(|remedy| vec![remedy]));
         let later = (later.into_iter()).map(|kind| self.step(kind, StepKind::AfterStartup));
         steps.extend(self.checks_of_other_nodes());
-        around_startup(steps, later.collect(), resend)
+        around_startup(steps, later.chain(rewrite).collect(), resend)
+    }
+
+    fn rewrite_of_compacted_logs(&self) -> Option<AdvisedStep> {
+        let note = self.note_of_local_plan(FindingRole::UnlistedLoss)?;
+        let logs = &note.finding()?.scopes;
+        let problems = self.indexes_where(|problem| {
+            let log = problem.log(self.outcome);
+            problem.remedies.contains(&Remedy::ListLosses)
+                && log.is_some_and(|log| logs.contains(&Scope::Partition { log }))
+        });
+        (!problems.is_empty()).then_some(AdvisedStep {
+            kind: StepKind::RewriteCompacted,
+            problems,
+        })
+    }
+
+    fn has_losses_to_list(&self) -> bool {
+        let losses = Plan::best_local(self.plans).and_then(|plan| plan.expect.losses);
+        losses.is_some_and(|losses| losses.permanently_lost_user_messages() > 0)
     }
 
     /// Returns true if a problem with a finding of this `kind` loses messages after the repair.

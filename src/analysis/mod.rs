@@ -52,7 +52,7 @@ use crate::lab::SimulationError;
 use crate::model::Progress;
 use crate::model::result::advice::Advice;
 use crate::model::result::check_report::CheckReport;
-use crate::model::result::losses::{Loss, LossCount};
+use crate::model::result::losses::{Loss, LossCount, LossTotals};
 use crate::model::result::plan::Plan;
 use crate::model::result::preview::StartupPreview;
 use crate::model::retention::RetentionForecast;
@@ -384,14 +384,18 @@ impl Analysis {
         visit: &mut dyn FnMut(Loss),
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Option<LossCount>, SimulationError> {
-        let started = self.startup(progress)?;
-        Ok(operations::losses(
-            self.baseline(),
-            started,
-            &self.options,
-            visit,
-            progress,
-        )?)
+        Ok(self.list_losses(visit, progress)?.count)
+    }
+
+    /// Like [`Self::losses`]. The totals also count the messages that cannot be listed.
+    #[doc(hidden)]
+    pub fn list_losses(
+        &self,
+        visit: &mut dyn FnMut(Loss),
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<LossTotals, SimulationError> {
+        let (store, started) = (self.baseline(), self.startup(progress)?);
+        Ok(input::SUPPORTED.list_losses(store, started, &self.options, visit, progress)?)
     }
 
     /// Passes each selected intact message to `write`, as one line of JSON.

@@ -358,6 +358,18 @@ impl broker::StoreAnalyzer for Kafka {
         Ok(advisor::scan_losses(original, started, options, visit, progress)?.blocking)
     }
 
+    fn list_lost_messages(
+        &self,
+        original: &Store,
+        started: &RecoveryResult,
+        options: &RecoveryOptions,
+        visit: &mut dyn FnMut(Loss),
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<(u64, u64), ReadError> {
+        let scan = advisor::scan_losses(original, started, options, visit, progress)?;
+        Ok((scan.blocking, scan.unlisted()))
+    }
+
     fn forecast_retention(
         &self,
         original: &Store,

@@ -100,6 +100,8 @@ pub enum FindingRole {
     NeedsControllers,
     /// The node fetches its truncated messages from the leader or the master.
     NeedsLeader,
+    /// The compacted partitions in its scopes lose records that cannot be listed.
+    UnlistedLoss,
     /// The metadata log is absent, or lacks a segment.
     MissingMetadata,
     /// The cluster's metadata does not assign a log to this node.

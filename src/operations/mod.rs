@@ -15,7 +15,7 @@ use crate::facts;
 use crate::input::{BrokerList, SUPPORTED, failed_reads, missing, model_for};
 use crate::model::finding::FindingRole;
 use crate::model::result::check_report::CheckReport;
-use crate::model::result::losses::{Loss, LossCount};
+use crate::model::result::losses::{Loss, LossCount, LossTotals};
 use crate::model::result::outcome::{BrokerUsed, EndKind, SCHEMA, StartupEnd};
 use crate::model::result::preview::StartupPreview;
 use crate::model::retention::RetentionForecast;
@@ -157,15 +157,36 @@ impl BrokerList<'_> {
         visit: &mut dyn FnMut(Loss),
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Option<LossCount>, ReadError> {
+        let list = self.list_losses(original, recovery, options, visit, progress)?;
+        Ok(list.count)
+    }
+
+    pub(crate) fn list_losses(
+        self,
+        original: &Store,
+        recovery: &RecoveryResult,
+        options: &RecoveryOptions,
+        visit: &mut dyn FnMut(Loss),
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<LossTotals, ReadError> {
         let is_loaded = recovery.outcome.end.is_loaded();
         if !is_loaded && !recovery.outcome.truncates_before_failing() {
-            return Ok(None);
+            return Ok(LossTotals::default());
         }
         if let Some(evidence) = Evidence::from_capsule_if_options_match(original, options)
             && let Some(losses) = &evidence.losses
         {
             losses.iter().cloned().for_each(visit);
-            return Ok(evidence.outcome.losses);
+            let unrepaired = evidence
+                .plans
+                .iter()
+                .flatten()
+                .find(|it| it.is_unrepaired());
+            let effects = unrepaired.and_then(|plan| plan.expect.effects);
+            return Ok(LossTotals {
+                count: evidence.outcome.losses,
+                unlisted: effects.map_or(0, |effects| effects.uncounted_losses),
+            });
         }
         let mut count = LossCount::from_torn_bytes(&recovery.outcome);
         let visit = &mut |loss| {
@@ -173,9 +194,13 @@ impl BrokerList<'_> {
             visit(loss);
         };
         let broker = self.of(original, options);
-        let search = || broker.for_each_lost_message(original, recovery, options, visit, progress);
-        count.blocking = original.failed_reads.require_none_during(search)?;
-        Ok((is_loaded || count.lost() > 0).then_some(count))
+        let search = || broker.list_lost_messages(original, recovery, options, visit, progress);
+        let (blocking, unlisted) = original.failed_reads.require_none_during(search)?;
+        count.blocking = blocking;
+        Ok(LossTotals {
+            count: (is_loaded || count.lost() > 0).then_some(count),
+            unlisted,
+        })
     }
 
     /// Like [`count_losses`], for this list of brokers.

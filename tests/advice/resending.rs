@@ -102,6 +102,28 @@ fn a_timed_message_with_a_destroyed_copy_is_sent_again_once() {
     assert!(screen(&store).contains("storescope export"));
 }
 
+/// After the repair, 26 records were missing.
+#[test]
+fn the_losses_of_a_compacted_log_are_written_again_and_never_denied() {
+    let store = incident("kafka-compacted-page").with("--broker kafka-4.1.1 --replicas 1");
+    let text = screen(&store);
+    let (before, after) = text.split_once("Start the broker.").unwrap();
+    assert!(!before.contains("storescope losses"), "{text}");
+    assert!(after.contains("send the current values to"), "{text}");
+    for (format, is_note) in [("", false), ("--csv", true), ("--json", true)] {
+        let output = store.run(format!("losses --after-repair {format}").trim_end());
+        let said = if is_note {
+            &output.stderr
+        } else {
+            &output.stdout
+        };
+        let said = String::from_utf8_lossy(said);
+        assert!(said.contains("The list lacks at least 1 lost"), "{said}");
+        assert!(!said.contains("No record"), "{said}");
+        assert_eq!(output.status.code(), Some(1));
+    }
+}
+
 #[test]
 fn an_export_is_sent_after_the_startup() {
     let text = screen(&operation("rocketmq-delayed-copies-lost", ""));

@@ -42,6 +42,21 @@ pub trait StoreAnalyzer: StoreDetector {
         ))
     }
 
+    /// Like [`Self::for_each_lost_message`]. It also returns the least number of lost messages
+    /// that cannot be listed, because the files do not show their offsets.
+    #[doc(hidden)]
+    fn list_lost_messages(
+        &self,
+        original: &Store,
+        started: &RecoveryResult,
+        options: &RecoveryOptions,
+        visit: &mut dyn FnMut(Loss),
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<(u64, u64), ReadError> {
+        let blocking = self.for_each_lost_message(original, started, options, visit, progress)?;
+        Ok((blocking, 0))
+    }
+
     /// Predicts what retention deletes in the first hour after a startup at the given time, in Unix
     /// milliseconds.
     fn forecast_retention(

@@ -321,7 +321,7 @@ impl<'t> AffectedPartitions<'t> {
             deleted_by_retention: forecast.log_files_deleted(),
             replicas_diverge: self.count_diverging(&problems.kept_by_followers),
             metadata_lost: self.count_lost_metadata_records()?,
-            uncounted_losses: u64_of(problems.uncounted.len()),
+            uncounted_losses: scan.unlisted(),
             ..StartupSideEffects::default()
         })
     }

@@ -193,6 +193,13 @@ pub(super) struct LossScanResult {
     hidden_remote: Vec<Finding>,
 }
 
+impl LossScanResult {
+    /// Counts the destroyed ranges of compacted logs, each of which held at least one record.
+    pub fn unlisted(&self) -> u64 {
+        u64_of(self.problems.uncounted.len())
+    }
+}
+
 /// Reads every partition as a consumer would after startup, and passes every lost record to
 /// `visit`. If the broker does not start, those are the records that it has truncated, and
 /// those that are already missing.

@@ -34,6 +34,7 @@ use crate::kafka::startup::{BrokerException, StartupContext};
 use crate::kafka::topics;
 use crate::model::result::effects::ReplicationRole;
 use crate::model::result::losses::{Loss, LossEvidence, LossFate, LossKind, Slot};
+use crate::model::scope::partition_folder;
 use crate::model::{Fact, Finding, Location, Progress, Scope, Severity};
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
@@ -96,7 +97,10 @@ pub(crate) struct ConsumerVisibleProblems {
 impl ConsumerVisibleProblems {
     /// Returns the note that the counts of lost records are lower bounds, if they are.
     pub fn uncounted_loss_note(&self) -> Option<Finding> {
-        note_about_places(ids::PLAN_UNCOUNTED_LOSS, &self.uncounted)
+        let note = note_about_places(ids::PLAN_UNCOUNTED_LOSS, &self.uncounted)?;
+        let paths = self.uncounted.iter().map(|place| place.file.as_str());
+        let folders = SortedSet::from_iter(paths.filter_map(partition_folder));
+        Some((folders.iter().map(Scope::partition)).fold(note, Finding::about))
     }
 
     /// Returns the note that some clients will stop at the fillers of an earlier release.

@@ -588,7 +588,7 @@ findings! {
         pub(crate) PLAN_PADDING_LIMIT = "plan-padding-limit",
         pub(crate) PLAN_REPLICA_MAY_HELP = "plan-replica-may-help",
         pub(crate) PLAN_REPLICA_MAY_LAG = "plan-replica-may-lag",
-        pub(crate) PLAN_UNCOUNTED_LOSS = "plan-uncounted-loss",
+        pub(crate) PLAN_UNCOUNTED_LOSS = "plan-uncounted-loss" as UnlistedLoss,
         pub(crate) PLAN_UNVERIFIED = "plan-unverified",
     }
 

@@ -4,7 +4,7 @@ use crate::collections::SortedMap;
 use crate::contents::loss_table::{LostOffsets, LostTopic};
 use crate::facts;
 use crate::language::{Language, Sentence, keys, numbers};
-use crate::model::result::losses::{Loss, LossCount, LossFate};
+use crate::model::result::losses::{Loss, LossCount, LossFate, LossTotals};
 use crate::model::result::outcome::BrokerUsed;
 use crate::view_model::common::broker_terms;
 
@@ -138,6 +138,24 @@ pub fn describe_totals(
         &broker_terms::key_for_broker(broker, none, language),
         &facts! {},
     )
+}
+
+/// Like [`describe_totals`], with the losses that the list lacks.
+#[doc(hidden)]
+pub fn describe_all(totals: &LossTotals, broker: &BrokerUsed, language: Language) -> Sentence {
+    let listed = describe_totals(totals.count.as_ref(), broker, language);
+    let is_empty = (totals.count).is_some_and(|it| it.lost() == 0 && it.torn_bytes == 0);
+    match describe_unlisted(totals, language) {
+        Some(unlisted) if is_empty => unlisted,
+        unlisted => listed.then(unlisted.unwrap_or_default()),
+    }
+}
+
+/// Says that a list of losses is incomplete, if it is.
+#[doc(hidden)]
+pub fn describe_unlisted(totals: &LossTotals, language: Language) -> Option<Sentence> {
+    let n = Some(totals.unlisted).filter(|n| *n > 0)?;
+    Some(language.sentence(keys::LOSSES_UNLISTED, &facts! { n = n }))
 }
 
 /// Describes truncated bytes that hold no intact message, and so do not appear in the list of lost

@@ -32,9 +32,11 @@ pub(super) fn advice_conditions(
         conditions.push(describe_unchecked_parts(outcome, language));
     }
     if let Some(plan) = context.advised_plan() {
-        let mut steps = context.diagnosis.steps().iter();
-        let has_step = steps.any(|step| step.is_for(FindingRole::NeedsLeader));
-        let is_said = |note: &Finding| has_step && note.is(FindingRole::NeedsLeader);
+        let steps = context.diagnosis.steps();
+        let is_said = |note: &Finding| {
+            let mut roles = [FindingRole::NeedsLeader, FindingRole::UnlistedLoss].into_iter();
+            roles.any(|role| note.is(role) && steps.iter().any(|step| step.is_for(role)))
+        };
         conditions.extend(conditions_except(plan, language, is_said));
         conditions.extend(price);
         if plan.expect.unexamined_bytes > 0 {

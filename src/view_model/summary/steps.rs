@@ -1,9 +1,11 @@
 //! Words the steps for one store, each with its commands.
 
 use super::invocation::{AFTER_REPAIR, ShellCommand};
+use super::names::list_names;
 use super::step::{step, steps_for_kind};
 use super::{DescribedStep, SummaryContext, join_sentences};
 use crate::advice::{AdvisedStep, Assumption, StepKind};
+use crate::collections::SortedSet;
 use crate::facts;
 use crate::language::escape::shell_word;
 use crate::language::{FindingText, Language, Sentence, keys};
@@ -23,9 +25,7 @@ pub(super) fn describe_steps(
     steps: &[AdvisedStep],
 ) -> Vec<DescribedStep> {
     let describe = |step: &AdvisedStep| {
-        let described = StepWords { context, steps }
-            .describe(&step.kind)
-            .into_iter();
+        let described = StepWords { context, steps }.describe(step).into_iter();
         let described = described.map(|own| DescribedStep {
             problems: step.problems.clone(),
             starts_broker: step.starts_broker(),
@@ -59,20 +59,22 @@ pub(super) fn worded_with_command(
 /// Returns true if every group has consumed each message that stays lost, so that producers would
 /// only repeat them, and no step sends an export.
 pub(super) fn leaves_only_consumed_losses(context: &SummaryContext<'_>) -> bool {
-    unconsumed_losses(context) == Some(0)
+    let is_complete = (context.diagnosis.advised()).is_some_and(|it| !it.is_lower_bound());
+    is_complete && unconsumed_losses(context) == Some(0)
 }
 
-/// Counts the messages that stay lost and that some group still needs. Returns `None` unless the
-/// list of them is complete, others are known to be consumed, and no step sends an export.
+/// Counts the listed messages that stay lost and that some group still needs. Returns `None` unless
+/// the steps cover every loss, others are known to be consumed, and no step sends an export.
 fn unconsumed_losses(context: &SummaryContext<'_>) -> Option<u64> {
     let losses = Plan::best_local(context.plans).and_then(|plan| plan.expect.losses);
-    let is_complete = context
-        .diagnosis
-        .advised()
-        .is_some_and(|it| !it.is_lower_bound());
-    let mut steps = context.diagnosis.steps().iter();
-    let resends = steps.any(|step| matches!(step.kind, StepKind::Resend));
-    let losses = losses.filter(|_| is_complete && !resends)?;
+    let mut kinds = context.diagnosis.steps().iter().map(|step| &step.kind);
+    let rewrites = kinds
+        .clone()
+        .any(|it| matches!(it, StepKind::RewriteCompacted));
+    let is_covered =
+        (context.diagnosis.advised()).is_some_and(|it| rewrites || !it.is_lower_bound());
+    let resends = kinds.any(|it| matches!(it, StepKind::Resend));
+    let losses = losses.filter(|_| is_covered && !resends)?;
     // The count would include the messages that a replica sends again.
     (losses.unconsumed()).filter(|n| *n == 0 || losses.refetched_user_messages() == 0)
 }
@@ -94,9 +96,9 @@ struct StepWords<'a> {
 }
 
 impl StepWords<'_> {
-    fn describe(&self, kind: &StepKind) -> Vec<DescribedStep> {
+    fn describe(&self, step: &AdvisedStep) -> Vec<DescribedStep> {
         let context = self.context;
-        let one = match kind {
+        let one = match &step.kind {
             StepKind::Apply(remedies) | StepKind::AfterStartup(remedies) => {
                 return self.describe_remedies(remedies);
             }
@@ -121,6 +123,7 @@ impl StepWords<'_> {
             StepKind::Start => self.text(keys::FIX_START),
             StepKind::ChooseFirstOffsets => self.text(keys::FIX_FIRST_OFFSETS),
             StepKind::Resend => self.resend(),
+            StepKind::RewriteCompacted => self.rewrite_compacted(step),
         };
         vec![one]
     }
@@ -302,6 +305,15 @@ impl StepWords<'_> {
         let reasons = join_sentences(reasons.map(|key| self.context.text(key)));
         self.text(keys::FIX_RESEND)
             .with_reason(reasons.unwrap_or_default())
+    }
+
+    fn rewrite_compacted(&self, step: &AdvisedStep) -> DescribedStep {
+        let context = self.context;
+        let problems = step.problems.iter();
+        let problems = problems.filter_map(|index| context.diagnosis.problems().get(*index));
+        let logs = SortedSet::from_iter(problems.filter_map(|it| it.log(context.outcome)));
+        let names = list_names(logs.iter().map(|log| log.as_str()), context.language);
+        plain(context.sentence(keys::FIX_REWRITE_COMPACTED, &facts! { names = names }))
     }
 
     /// Returns true if the first export has messages that the repair then puts back.

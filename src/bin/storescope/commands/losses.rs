@@ -5,13 +5,13 @@ use super::recovery::severe_hazard_lines;
 use crate::args::Args;
 use crate::exit::{EXIT_OK, fail, usage_error};
 use crate::progress::with_streaming_progress;
-use crate::terminal::ResultWriter;
+use crate::terminal::{ResultWriter, queue_note};
 use std::process::ExitCode;
 use storescope::Analysis;
 use storescope::advice::Status;
 use storescope::language::Language;
 use storescope::model::Outcome;
-use storescope::model::result::losses::{Loss, LossCount};
+use storescope::model::result::losses::{Loss, LossTotals};
 use storescope::report::loss_export::{ExportFormat, spreadsheet_row};
 use storescope::view_model::results::losses;
 use storescope::view_model::summary::edited_notice;
@@ -36,10 +36,11 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
             }
         }
     };
-    let result =
-        with_streaming_progress(args, |progress| analysis.losses(&mut write_run, progress));
-    let count = match result {
-        Ok(count) => count,
+    let result = with_streaming_progress(args, |progress| {
+        analysis.list_losses(&mut write_run, progress)
+    });
+    let totals = match result {
+        Ok(totals) => totals,
         Err(error) => {
             // The rows so far are still printed, but an incomplete file is not kept.
             drop(output);
@@ -47,9 +48,11 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
         }
     };
     if format.is_none() {
-        write_text_footer(&mut output, outcome, count.as_ref(), args.language);
+        write_text_footer(&mut output, outcome, &totals, args.language);
+    } else if let Some(note) = losses::describe_unlisted(&totals, args.language) {
+        queue_note(&note.to_string());
     }
-    output.finish(Status::of_losses(outcome, count.as_ref()).code())
+    output.finish(Status::of_totals(outcome, &totals).code())
 }
 
 /// Returns the format that the arguments select, or `None` for text.
@@ -99,15 +102,15 @@ fn write_header(
 fn write_text_footer(
     output: &mut ResultWriter<'_>,
     outcome: &Outcome,
-    count: Option<&LossCount>,
+    totals: &LossTotals,
     language: Language,
 ) {
+    let count = totals.count.as_ref();
     for definition in losses::loss_kind_definitions(count, &outcome.broker, language) {
         output.write_line(&definition);
     }
     for hazard in severe_hazard_lines(outcome, language) {
         output.write_line(&hazard);
     }
-    let totals = losses::describe_totals(count, &outcome.broker, language);
-    output.write_line(&totals.to_string());
+    output.write_line(&losses::describe_all(totals, &outcome.broker, language).to_string());
 }
