@@ -263,6 +263,18 @@ impl LossMap {
             .filter(move |range| range.log.as_str() == log)
     }
 
+    /// Removes the broker's own intact records from each log that loses user messages. A picture
+    /// without a readout would otherwise have more marks than its count.
+    pub(crate) fn without_uncounted_marks(mut self) -> Self {
+        let of_commit_log = self.log.user;
+        for row in (self.rows.values_mut()).filter(|row| row.user.max(of_commit_log) > 0) {
+            for (_, lost) in row.classes.range_mut(..=LossClass::Unreachable) {
+                lost.ranges.retain(|range| range.user > 0);
+            }
+        }
+        self
+    }
+
     /// Adds a lost message to the diagram row of its topic or partition. Messages that retention
     /// deleted are ignored.
     pub fn add(&mut self, loss: &Loss) {

@@ -165,18 +165,20 @@ fn describe_kind((first, others): (&&Finding, &[&Finding]), language: Language) 
 }
 
 /// Says what has harmed consumers, or will, although the stop has not caused it.
-pub(super) fn unrelated_harms(report: &ReportContext<'_>) -> Vec<Sentence> {
+pub(super) fn write_unrelated_harms(report: &ReportContext<'_>, document: &mut Document) {
     let language = report.language;
     let Some(offsets) = &report.evidence.positions else {
-        return Vec::new();
+        return;
     };
     let incidents = kinds_of_findings(offsets, language);
     let kinds = incidents.iter().filter_map(|it| it.split_first());
-    let lead = language.sentence(keys::REPORT_UNRELATED, &facts! {});
-    kinds
-        .filter(|(first, _)| first.history)
-        .map(|kind| lead.clone().then(describe_kind(kind, language)))
-        .collect()
+    let past = kinds.filter(|(first, _)| first.history);
+    let harms = Vec::from_iter(past.map(|kind| describe_kind(kind, language)));
+    if !harms.is_empty() {
+        document.heading(keys::REPORT_UNRELATED);
+        document.add_translated_paragraph(keys::REPORT_CONCERNED_UNRELATED, &facts! {});
+        document.list(harms);
+    }
 }
 
 /// Returns the key of the text that says why no consumer is listed as affected.

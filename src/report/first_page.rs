@@ -70,13 +70,13 @@ pub(super) fn write_first_page(
             figure.caption.clone(),
         ));
     }
-    let mut warnings = warnings(report);
-    warnings.extend(consequences::unrelated_harms(report));
+    let warnings = warnings(report);
     if !warnings.is_empty() {
         document.heading(keys::GROUPS_WARNINGS);
         document.list(warnings);
     }
     write_assumptions(assumptions_of(summary), document);
+    consequences::write_unrelated_harms(report, document);
     let notes = [method]
         .into_iter()
         .chain(outcome.shows_crash().then_some(keys::REPORT_COPIED));

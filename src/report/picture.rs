@@ -89,7 +89,12 @@ fn draw<T>(
         outcome: report.outcome,
         ground: &timeline_layout,
         last: &report.last,
-        data: &DiagramData::new(report.outcome, &timeline_layout, &report.last, losses),
+        data: &DiagramData::new(
+            report.outcome,
+            &timeline_layout,
+            &report.last,
+            losses.without_uncounted_marks(),
+        ),
         language: report.language,
     };
     let pins = Pins {
@@ -98,15 +103,11 @@ fn draw<T>(
     };
     let state = figure.step.map(|step| outcome.map.at(&outcome.trace, step));
     let partition = (figure.partition).and_then(|index| outcome.partitions.get(index));
-    // If the problem is an absent partition, the details of another one would only distract.
-    let absent = pins
-        .all
-        .iter()
-        .flat_map(|pin| &pin.sites)
-        .find_map(|site| site.log.as_deref());
+    // If no problem is in a partition that the store has, the details of one would only distract.
+    let is_elsewhere = !pins.all.is_empty() && figure.window.is_none() && state.is_none();
     let log = (partition.map(|fate| &*fate.name))
         .or(pins.log(&input))
-        .or(absent);
+        .or(is_elsewhere.then_some(""));
     let mut options = TrackOptions::compact(&input, state.as_ref().unwrap_or(input.last), WIDTH);
     options.is_final = state.is_none();
     options.log = log.unwrap_or(options.log);

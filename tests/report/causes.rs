@@ -3,10 +3,10 @@
 
 use super::costs::first_page;
 use super::opening::written;
-use crate::support::aged::aged;
+use crate::support::aged::{aged, in_installation};
 use crate::support::incidents::{json, overwrite};
 use crate::support::scratch::Scratch;
-use crate::support::steps::{screen, stated_losses};
+use crate::support::steps::{commands, screen, stated_losses};
 use crate::view_model::missing_values::missing_value;
 use std::fs;
 
@@ -16,17 +16,23 @@ pub(super) fn with_history() -> Scratch {
 }
 
 /// Unpacks the only copy of a store, with the settings beside it.
-fn installed(name: &str) -> Scratch {
-    let mut store = Scratch::unpack(&format!("report/{name}"));
-    let conf = store.store.join("opt/conf/broker.conf");
-    store.options.push(format!("--conf={}", conf.display()));
-    store.store.push("store");
-    store.with("--replicas 1")
+pub(super) fn installed(name: &str) -> Scratch {
+    in_installation(Scratch::unpack(&format!("report/{name}"))).with("--replicas 1")
 }
 
 pub(super) fn after_power_cuts() -> Scratch {
     Scratch::unpack("report/rocketmq-second-power-cut")
         .with("--broker rocketmq-5.5.1 --at 2027-01-02T15:02:58Z")
+}
+
+pub(super) fn with_malformed_checkpoint() -> Scratch {
+    let store = aged("kafka-strays", 0).with("--replicas 1");
+    overwrite(
+        &store.store.join("d1/recovery-point-offset-checkpoint"),
+        0,
+        &[0; 64],
+    );
+    store
 }
 
 pub(super) fn zero_recent_page(store: &Scratch) {
@@ -109,7 +115,7 @@ fn the_appendix_gives_no_order_about_what_an_all_clear_leaves_alone() {
     let report = written(&store, "report", "report.md");
     let (page, appendix) = report.split_once("# Appendix").unwrap();
     assert!(
-        page.contains("Unrelated to this stop, and without a step here: Retention deleted"),
+        page.contains("the steps do not address them:\n\n- Retention deleted"),
         "{page}"
     );
     assert!(appendix.contains("Retention deleted"), "{appendix}");
@@ -223,9 +229,7 @@ fn the_impact_says_if_the_lost_messages_were_consumed() {
 
 #[test]
 fn a_failing_startup_names_its_directory_and_the_newest_truncated_record() {
-    let store = aged("kafka-strays", 0).with("--replicas 1");
-    let checkpoint = store.store.join("d1/recovery-point-offset-checkpoint");
-    overwrite(&checkpoint, 0, &[0; 64]);
+    let store = with_malformed_checkpoint();
     let newest = |store: &Scratch| {
         let text = screen(store);
         let (_, rest) = text.split_once("newest stored record is from").unwrap();
@@ -282,9 +286,7 @@ fn the_side_effects_of_the_repair_are_warnings() {
 
 #[test]
 fn a_failing_startup_does_not_charge_earlier_damage_to_the_repair() {
-    let store = aged("kafka-strays", 0).with("--replicas 1");
-    let checkpoint = store.store.join("d1/recovery-point-offset-checkpoint");
-    overwrite(&checkpoint, 0, &[0; 64]);
+    let store = with_malformed_checkpoint();
     fs::remove_file(store.store.join("d2/orders-0/00000000000000002863.log")).unwrap();
     let page = first_page(&store);
     assert!(
@@ -362,4 +364,22 @@ fn damage_where_the_scan_begins_does_not_undo_past_deliveries() {
     let lost = findings.find(|it| it["id"] == "hazard-timer-lost").unwrap();
     // The truncation removes the delivered copies of these, and 130 are in the timer's queue.
     assert_eq!(lost["facts"]["messages"], 3);
+}
+
+#[test]
+fn a_topic_is_created_again_with_the_queues_of_which_only_offsets_are_left() {
+    let store = with_history();
+    empty_with_backup(&store, "topics.json");
+    let command = |store: &Scratch| {
+        let answer = json(store, "recover");
+        let mut commands = commands(&answer).into_iter();
+        commands
+            .find(|it| it.contains("-t Orders "))
+            .unwrap()
+            .to_owned()
+    };
+    let complete = command(&store);
+    assert!(complete.contains("-r 4 -w 4"), "{complete}");
+    fs::remove_dir_all(store.store.join("consumequeue/Orders/3")).unwrap();
+    assert_eq!(command(&store), complete);
 }

@@ -1,12 +1,15 @@
 //! The numbers of a report add up, and each says what it leaves out.
 
-use super::causes::{after_power_cuts, empty_with_backup, with_history, zero_recent_page};
+use super::causes::{
+    after_power_cuts, empty_with_backup, installed, with_history, with_malformed_checkpoint,
+    zero_recent_page,
+};
 use super::costs::first_page;
 use super::opening::written;
 use crate::support::aged::aged;
 use crate::support::incidents::{local_plans, overwrite};
-use crate::support::scratch::Scratch;
-use crate::support::steps::screen;
+use crate::support::scratch::{Scratch, stdout};
+use crate::support::steps::{screen, stated_losses};
 use std::fs;
 
 fn assert_has(text: &str, words: &str) {
@@ -24,9 +27,13 @@ fn the_duplicates_after_the_steps_are_those_of_the_plan() {
     for store in stores {
         empty_with_backup(&store, "delayOffset.json");
         let after = &local_plans(&store)[0]["expect"]["redelivered"];
+        let after = match after.as_u64().unwrap() {
+            0 => "none".to_owned(),
+            count => count.to_string(),
+        };
         assert_has(
             &first_page(&store),
-            &format!("twice, or {after} after the steps"),
+            &format!("twice as it is, and {after} after the steps"),
         );
     }
 }
@@ -127,16 +134,6 @@ fn a_count_of_duplicates_that_lacks_some_is_a_lower_bound() {
     assert_has(&screen(&store), "it would deliver at least ");
 }
 
-fn with_malformed_checkpoint() -> Scratch {
-    let store = aged("kafka-strays", 0).with("--replicas 1");
-    overwrite(
-        &store.store.join("d1/recovery-point-offset-checkpoint"),
-        0,
-        &[0; 64],
-    );
-    store
-}
-
 #[test]
 fn a_repair_beside_a_missing_segment_promises_no_complete_log() {
     let store = with_malformed_checkpoint();
@@ -207,4 +204,50 @@ fn a_report_tells_an_offline_directory_from_a_broker_that_exits() {
     assert_has(&pages[0], "the broker will not start");
     assert_has(&pages[1], "a log directory will go offline");
     assert_has(&pages[1], "| Partitions go offline |");
+}
+
+/// The page held the delivered copies of two timed messages, and recovery truncates the log there.
+#[test]
+fn a_timed_message_with_a_truncated_and_destroyed_copy_is_lost_once() {
+    let store = installed("rocketmq-5-stopped").with("--broker rocketmq-5.3.3 --at 1795052167421");
+    let log = store.store.join("commitlog/00000000000005767168");
+    overwrite(&log, 86_016, &[0; 4096]);
+    assert_eq!(stated_losses(&store), [12, 9]);
+    let list = store.run("losses --user-messages --csv");
+    for key in ["timer9732", "timer10029", "timer10054"] {
+        assert_eq!(stdout(&list).matches(key).count(), 1, "{list:?}");
+    }
+    // Neither the words nor the picture count the originals again.
+    for name in ["report.md", "picture.svg"] {
+        let text = written(&store, "report", name);
+        let first_page = text.split("# Appendix").next().unwrap();
+        assert!(!first_page.contains("never"), "{first_page}");
+    }
+}
+
+#[test]
+fn every_delay_level_that_stops_is_counted() {
+    let store = aged("rocketmq-rocksdb-phantom", 0).with("--replicas 1");
+    empty_with_backup(&store, "delayOffset.json");
+    let page = first_page(&store);
+    assert_has(&page, "7 delay levels would stop delivering");
+    assert_has(&page, "neither the 9 waiting messages nor new ones");
+}
+
+#[test]
+fn the_picture_of_a_failing_startup_says_so_and_shows_no_unrelated_partition() {
+    let svg = written(&with_malformed_checkpoint(), "report", "picture.svg");
+    assert_has(&svg, ">If you start now: ");
+    assert!(!svg.contains(">Segments<"), "{svg}");
+}
+
+#[test]
+fn the_repaired_picture_says_which_harm_needs_another_step() {
+    let store = with_history();
+    zero_recent_page(&store);
+    empty_with_backup(&store, "topics.json");
+    let svg = written(&store, "report", "picture.svg");
+    let (unrepaired, repaired) = svg.rsplit_once(">After the repair<").unwrap();
+    assert!(!unrepaired.contains("until the manual step"), "{svg}");
+    assert_has(repaired, "unavailable, until the manual step is taken");
 }

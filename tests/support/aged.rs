@@ -12,6 +12,14 @@ pub fn index() -> impl Iterator<Item = [&'static str; 4]> {
     lines.map(|line| Vec::from_iter(line.split('\t')).try_into().unwrap())
 }
 
+/// Selects the store and the settings in a copy of a RocketMQ installation.
+pub fn in_installation(mut copy: Scratch) -> Scratch {
+    let conf = copy.store.join("opt/conf/broker.conf");
+    copy.options.push(format!("--conf={}", conf.display()));
+    copy.store.push("store");
+    copy
+}
+
 /// Unpacks an aged store for a startup `days` after its copy. The first two options are that time.
 pub fn aged(name: &str, days: i64) -> Scratch {
     let [_, broker, time, _] = index().find(|row| row[0] == name).unwrap();
@@ -19,9 +27,7 @@ pub fn aged(name: &str, days: i64) -> Scratch {
     let mut store =
         Scratch::unpack(&format!("advice/history/{name}")).with(&format!("--at {time}"));
     if name.starts_with("rocketmq") {
-        let conf = store.store.join("opt/conf/broker.conf");
-        store.options.push(format!("--conf={}", conf.display()));
-        store.store.push("store");
+        store = in_installation(store);
     }
     match broker {
         "" => store,

@@ -32,6 +32,7 @@ pub mod tracks;
 
 use super::common::broker_terms::broker_specific_text_key;
 use super::layout::timeline::TimelineLayout;
+use crate::contents::loss_map::LossClass;
 use crate::language::{Language, keys};
 use crate::model::replay::map::StoreStateAtStep;
 use crate::model::{Facts, Outcome};
@@ -99,6 +100,8 @@ impl Diagram {
                 Paint::Entries => keys::PICTURE_LEGEND_ENTRIES,
                 Paint::Rebuilt => keys::PICTURE_LEGEND_REBUILT,
                 Paint::Filler => keys::PICTURE_LEGEND_FILLER,
+                Paint::Loss(LossClass::Undelivered) => keys::PICTURE_LEGEND_UNDELIVERED,
+                Paint::Loss(LossClass::Unreachable) => keys::PICTURE_LEGEND_UNREACHABLE,
                 other => other.legend_text_key(),
             })
         })

@@ -24,6 +24,8 @@ pub struct Pin {
     pub(crate) least_losses: Vec<LeastLoss>,
     /// Its worst harm in a few words, for a picture that cannot draw it.
     pub(crate) harm: Option<String>,
+    /// The same for the repaired store, with the step that ends the harm.
+    pub(crate) harm_after_repair: Option<String>,
 }
 
 /// The least number of records that a problem loses in a partition, if they cannot all be listed.
@@ -90,7 +92,7 @@ impl Pin {
                 offsets: None,
                 ..it.clone()
             })),
-            harm: pin.harm.clone().filter(|_| !pin.is_repaired),
+            harm: pin.harm_after_repair.clone(),
             ..pin.clone()
         };
         shown.map(repaired).collect()

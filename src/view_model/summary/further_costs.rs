@@ -35,8 +35,15 @@ fn is_reason_to_wait(context: &SummaryContext<'_>, harm: Harm) -> bool {
 
 pub(super) fn next_crash(context: &SummaryContext<'_>) -> Option<Sentence> {
     let lost = context.diagnosis.as_it_is()?.total.of(Harm::LostByCrash);
-    (lost > 0 && !is_reason_to_wait(context, Harm::LostByCrash))
-        .then(|| context.count_sentence(keys::COST_NEXT_CRASH, lost))
+    if lost == 0 || is_reason_to_wait(context, Harm::LostByCrash) {
+        return None;
+    }
+    let is_at_damage = context.diagnosis.problems().iter().any(|problem| {
+        let mut cost = problem.as_it_is.iter();
+        problem.cause.kind.is_damage() && cost.any(|it| it.of(Harm::LostByCrash) > 0)
+    });
+    let why = is_at_damage.then(|| context.text(keys::COST_NEXT_CRASH_WHY));
+    Some((context.count_sentence(keys::COST_NEXT_CRASH, lost)).then(why.unwrap_or_default()))
 }
 
 pub(super) fn redeliveries(context: &SummaryContext<'_>, is_in_headline: bool) -> Option<Sentence> {
@@ -52,8 +59,9 @@ pub(super) fn redeliveries(context: &SummaryContext<'_>, is_in_headline: bool) -
     if diagnosis.has_uncounted_redeliveries() {
         facts.extend(facts! { least = now });
     }
-    if let Some(rest) = after.filter(|n| *n != now) {
-        facts.extend(facts! { rest = rest });
-    }
-    Some(context.sentence(keys::COST_REDELIVERED, &facts))
+    let Some(rest) = after.filter(|n| *n != now) else {
+        return Some(context.sentence(keys::COST_REDELIVERED, &facts));
+    };
+    facts.extend((rest > 0).then(|| ("rest".into(), rest.into())));
+    Some(context.sentence(keys::COST_REDELIVERED_CHANGED, &facts))
 }

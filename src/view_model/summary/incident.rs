@@ -9,7 +9,9 @@ use super::steps::{describe_steps, leaves_only_consumed_losses};
 use super::{
     Diagnosed, Invocation, Summary, SummaryContext, basis, further_costs, summarise, uncounted,
 };
-use crate::advice::{AdvisedStep, Consequence, Headline, Objection, Problem, StepKind};
+use crate::advice::{
+    AdvisedStep, Consequence, Headline, Objection, Problem, RepairEffect, StepKind, WaitReason,
+};
 use crate::collections::Order;
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
@@ -401,7 +403,8 @@ fn repair(context: &SummaryContext<'_>) -> Sentence {
                 StepKind::AfterStartup(_) | StepKind::ChooseFirstOffsets
             )
     };
-    if diagnosis.steps().iter().any(is_by_hand) {
+    let has_other_steps = diagnosis.steps().iter().any(is_by_hand);
+    if has_other_steps {
         facts.extend(facts! { more = context.language.text(keys::INCIDENT_OTHER_STEPS) });
     }
     let after = diagnosis.advised().map(|ledger| {
@@ -426,5 +429,14 @@ fn repair(context: &SummaryContext<'_>) -> Sentence {
     };
     let result = context.sentence(key, &facts).to_string();
     facts.extend(facts! { result = result });
-    context.sentence(keys::INCIDENT_REPAIR, &facts)
+    let key = match diagnosis.headline() {
+        // The repair is not the cure for the worst harm.
+        Headline::Wait {
+            reason: WaitReason::Uncounted(_),
+            repair: Some(RepairEffect::LimitsHarm),
+            ..
+        } if has_other_steps => keys::INCIDENT_STEPS_WITH_REPAIR,
+        _ => keys::INCIDENT_REPAIR,
+    };
+    context.sentence(key, &facts)
 }

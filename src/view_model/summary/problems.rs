@@ -174,17 +174,25 @@ pub(super) fn pins(context: &SummaryContext<'_>, causes: &[ListedCause]) -> Vec<
         let problems = indexes.filter_map(|index| context.diagnosis.problems().get(*index));
         let own: Vec<_> = problems.clone().collect();
         let [_, after] = context.diagnosis.consequences(&own);
-        let needs_other_step = matches!(
-            after,
-            Consequence::AvoidedByHand | Consequence::DependsOnRestore
-        );
+        let other_step = match after {
+            Consequence::AvoidedByHand => Some(keys::HARM_UNTIL_STEP),
+            Consequence::DependsOnRestore => Some(keys::HARM_UNTIL_RESTORED),
+            _ => None,
+        };
+        let mut remedies = problems.clone().flat_map(|it| &it.remedies);
+        let is_repaired = other_step.is_none() && remedies.any(Remedy::applies_plan);
+        let harm = cause.costs.as_it_is.first().cloned();
+        let lasting = |harm: String| match other_step {
+            Some(key) => context.language.plain(key, &facts! { harm = harm }),
+            None => harm,
+        };
         Pin {
             number,
             tone: cause.costs.tone,
-            harm: cause.costs.as_it_is.first().cloned(),
+            harm_after_repair: harm.clone().filter(|_| !is_repaired).map(lasting),
+            harm,
             expires: problems.clone().any(is_retention),
-            is_repaired: !needs_other_step
-                && (problems.clone().flat_map(|it| &it.remedies)).any(Remedy::applies_plan),
+            is_repaired,
             least_losses: (problems.clone().filter_map(|it| least_loss(context, it))).collect(),
             sites: problems.map(|it| site_of(context, it)).collect(),
         }
