@@ -63,13 +63,19 @@ fn unconfigured_topics<'q>(
         let topic = topics.entry(&queue.topic).or_default();
         topic.messages = topic.messages.saturating_add(pos_of(messages));
     }
-    // It also had the queues that are empty now, or of which only a committed offset is left.
-    let of_files = queues.iter().map(|queue| (&queue.topic, queue.queue_id));
-    let of_groups = (tables.positions.iter())
-        .flat_map(|((_, topic), offsets)| offsets.keys().map(move |id| (topic, *id)));
-    for (name, id) in of_files.chain(of_groups) {
+    // It also had the queues that are empty now.
+    for queue in queues {
+        if let Some(topic) = topics.get_mut(queue.topic.as_str()) {
+            let count = i64::from(queue.queue_id).saturating_add(1);
+            topic.queue_count = topic.queue_count.max(count);
+        }
+    }
+    // A committed offset shows a queue without files, but any client can commit one for any id.
+    for ((_, name), offsets) in &tables.positions {
         if let Some(topic) = topics.get_mut(name.as_str()) {
-            topic.queue_count = topic.queue_count.max(i64::from(id).saturating_add(1));
+            while i32::try_from(topic.queue_count).is_ok_and(|id| offsets.contains_key(&id)) {
+                topic.queue_count = topic.queue_count.saturating_add(1);
+            }
         }
     }
     topics

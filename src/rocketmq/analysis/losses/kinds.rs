@@ -272,6 +272,7 @@ impl<'v> LossClassifier<'v> {
             if let Some(topic) = &lost.undelivered_to
                 && let Some(copy) = destroyed_copy(&lost.loss, topic)?
             {
+                self.listed.recent.extend(lost.id);
                 self.originals.insert(copy, lost.loss.clone());
                 self.emit(lost.loss, LossKind::Internal);
             } else {
