@@ -6,9 +6,9 @@ use crate::contents::replicas::ReplicaComparison;
 use crate::model::finding::FindingRole;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::check_report::CheckReport;
-use crate::model::result::losses::{LossCount, LossTotals};
+use crate::model::result::losses::LossCount;
 use crate::model::result::outcome::EndKind;
-use crate::model::result::plan::Plan;
+use crate::model::result::plan::{LossTotals, Plan};
 use crate::model::result::problem::{CauseKind, Origin, Problem, Remedy};
 use crate::model::{Finding, Outcome, Severity};
 

@@ -15,8 +15,9 @@ use crate::facts;
 use crate::input::{BrokerList, SUPPORTED, failed_reads, missing, model_for};
 use crate::model::finding::FindingRole;
 use crate::model::result::check_report::CheckReport;
-use crate::model::result::losses::{Loss, LossCount, LossTotals};
+use crate::model::result::losses::{Loss, LossCount};
 use crate::model::result::outcome::{BrokerUsed, EndKind, SCHEMA, StartupEnd};
+use crate::model::result::plan::LossTotals;
 use crate::model::result::preview::StartupPreview;
 use crate::model::retention::RetentionForecast;
 use crate::model::{Fact, Finding, Outcome, Progress, Severity, ids};
@@ -177,16 +178,8 @@ impl BrokerList<'_> {
             && let Some(losses) = &evidence.losses
         {
             losses.iter().cloned().for_each(visit);
-            let unrepaired = evidence
-                .plans
-                .iter()
-                .flatten()
-                .find(|it| it.is_unrepaired());
-            let effects = unrepaired.and_then(|plan| plan.expect.effects);
-            return Ok(LossTotals {
-                count: evidence.outcome.losses,
-                unlisted: effects.map_or(0, |effects| effects.uncounted_losses),
-            });
+            let plans = evidence.plans.as_deref().unwrap_or_default();
+            return Ok(LossTotals::of_plans(evidence.outcome.losses, plans));
         }
         let mut count = LossCount::from_torn_bytes(&recovery.outcome);
         let visit = &mut |loss| {

@@ -362,7 +362,13 @@ pub(super) fn warnings(report: &ReportContext<'_>) -> Vec<Sentence> {
     }
     let own = incident.warnings.iter().chain(&incident.redeliveries);
     let mut items = Vec::from_iter(own.cloned());
-    items.extend((warnings.iter().take(MAX_WARNINGS)).map(|warning| warning.short.clone()));
+    let repairs_index =
+        (report.repaired).is_some_and(|it| it.outcome.counts.index_entries_lost == 0);
+    items.extend(warnings.iter().take(MAX_WARNINGS).map(|warning| {
+        let is_prevented = repairs_index && warning.finding.harm() == Some(Harm::LostIndex);
+        let lead = is_prevented.then(|| report.sentence(keys::SUMMARY_WITHOUT_REPAIR, &facts! {}));
+        lead.unwrap_or_default().then(warning.short.clone())
+    }));
     let omitted = warnings.len().saturating_sub(MAX_WARNINGS);
     if omitted > 0 {
         let facts = facts! { n = omitted };

@@ -34,7 +34,7 @@ pub(super) fn write_advice(report: &ReportContext<'_>, summary: &Summary, docume
         let how = report.sentence(keys::REPORT_HOW, &facts! { store = store });
         document.paragraph(plans::instructions(best, language).into_iter().chain([how]));
     }
-    write_options(summary, document);
+    write_options(report, summary, document);
     if report.incident.repeats_more {
         document.add_translated_paragraph(keys::REPORT_MORE_REDELIVERIES, &facts! {});
     }
@@ -58,14 +58,21 @@ fn write_counts_and_basis(summary: &Summary, document: &mut Document) {
     document.paragraph([label, summary.basis.clone()]);
 }
 
-fn write_options(summary: &Summary, document: &mut Document) {
-    let language = document.language;
+fn write_options(report: &ReportContext<'_>, summary: &Summary, document: &mut Document) {
+    let (language, incident) = (document.language, &report.incident);
+    let cell = |count, may_be_more| match count {
+        Some(0) if may_be_more => report.sentence(keys::HARM_UNKNOWN, &facts! {}),
+        Some(n) if may_be_more => report.sentence(keys::REPORT_AT_LEAST, &facts! { n = n }),
+        count => optional_count_cell(count),
+    };
+    let plans = report.evidence.plans.as_deref().unwrap_or_default();
     let rows = summary.options.iter().map(|option| {
-        let label = option.explained_label(language);
+        let effects = plans.get(option.plan).and_then(|plan| plan.expect.effects);
+        let has_unlisted = effects.is_some_and(|effects| effects.uncounted_losses > 0);
         [
-            label,
-            optional_count_cell(option.lost),
-            optional_count_cell(option.redelivered),
+            option.explained_label(language),
+            cell(option.lost, has_unlisted || incident.lacks_uncounted_data),
+            cell(option.redelivered, incident.repeats_more),
         ]
     });
     document.table(

@@ -1,8 +1,6 @@
 //! Puts the picture of the startup after the repair below that of the startup without it.
 
 use crate::contents::repaired::RepairedStartup;
-use crate::facts;
-use crate::language::keys;
 use crate::view_model::common::store_state::StoreState;
 use crate::view_model::diagram::data::DiagramData;
 use crate::view_model::diagram::pin::{Pin, Pins};
@@ -22,7 +20,11 @@ pub(super) fn draw_outcomes(
     repaired: Option<&RepairedStartup>,
 ) -> Diagram {
     let language = input.language;
-    let unrepaired = draw(input, options, pins);
+    let mut unrepaired = draw(input, options, pins);
+    let end = &input.outcome.end;
+    if !end.gets_ready() && !end.runs_without_directory() {
+        unrepaired.diagram.mark_as_failed(language);
+    }
     let Some(RepairedStartup { outcome, losses }) = repaired else {
         return unrepaired.diagram.with_legend(language);
     };
@@ -34,15 +36,6 @@ pub(super) fn draw_outcomes(
         &last,
         losses.clone().without_uncounted_marks(),
     );
-    // The tracks show only what recovery does until then.
-    let failure = (pins.all.first()).and_then(|pin| pin.harm.clone());
-    let mut heading = language.text(StoreState::Started.title()).to_owned();
-    if let Some(harm) = failure.filter(|_| !input.outcome.end.gets_ready()) {
-        heading = language.plain(
-            keys::TRACKS_WITH_HARM,
-            &facts! { name = heading, harm = harm },
-        );
-    }
     let input = DiagramInput {
         outcome,
         ground: &layout,
@@ -60,12 +53,10 @@ pub(super) fn draw_outcomes(
         all: &Pin::after_repair(pins.all),
         selected: None,
     };
-    let parts = [
-        (heading.as_str(), unrepaired.diagram),
-        (
-            language.text(StoreState::Repaired.title()),
-            draw(&input, &options, pins).diagram,
-        ),
+    let states = [
+        (StoreState::Started, unrepaired.diagram),
+        (StoreState::Repaired, draw(&input, &options, pins).diagram),
     ];
+    let parts = states.map(|(state, diagram)| (language.text(state.title()), diagram));
     Diagram::stacked(parts).with_legend(language)
 }

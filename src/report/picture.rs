@@ -85,21 +85,18 @@ fn draw<T>(
         damage: report.evidence.damage.clone(),
         ..report.evidence.losses.iter().flatten().collect()
     };
+    let pins = Pins {
+        all: &report.summary.pins,
+        selected: None,
+    };
+    let losses = losses.without_uncounted_marks();
+    let data = DiagramData::new(outcome, &timeline_layout, &report.last, losses);
     let input = DiagramInput {
         outcome: report.outcome,
         ground: &timeline_layout,
         last: &report.last,
-        data: &DiagramData::new(
-            report.outcome,
-            &timeline_layout,
-            &report.last,
-            losses.without_uncounted_marks(),
-        ),
+        data: &data.with_pinned_rows(pins),
         language: report.language,
-    };
-    let pins = Pins {
-        all: &report.summary.pins,
-        selected: None,
     };
     let state = figure.step.map(|step| outcome.map.at(&outcome.trace, step));
     let partition = (figure.partition).and_then(|index| outcome.partitions.get(index));

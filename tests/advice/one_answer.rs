@@ -21,7 +21,10 @@ fn a_master_with_nothing_to_restore_from_saves_what_a_filler_can() {
     assert_says(&store, &["discard 734 ", "nothing to restore from"]);
     let store = store.with("--backup none");
     assert_says(&store, &["saves 719"]);
-    assert_says(&store, &["and 34 after the steps", "15 filler messages"]);
+    assert_says(
+        &store,
+        &["After the steps, 34 will be", "15 filler messages"],
+    );
     run_printed(&store, "losses").unwrap();
     let list = fs::read_to_string(store.folder.path().join("lost.csv")).unwrap();
     assert_eq!(list.lines().skip(1).count(), 15);

@@ -23,11 +23,11 @@ fn each_problem_has_an_outcome_in_both_columns() {
         ),
         (
             "kafka-kraft-meta-properties-removed",
-            "| Startup fails | No loss, if a current copy is restored |",
+            "| Startup fails | No loss, if a complete copy is restored |",
         ),
         (
             "kafka-oldest-segment-and-meta-absent",
-            "| Records may be missed | No loss, if a current copy is restored |",
+            "| Records may be missed | No loss, if a complete copy is restored |",
         ),
         (
             "rocketmq-delay-offsets-emptied",
@@ -78,7 +78,7 @@ fn a_precaution_is_not_credited_with_a_harm_that_remains() {
 fn a_loss_that_a_restore_undoes_is_not_stated_as_final() {
     let text = first_page(&operation("kafka-metadata-log-gone", ""));
     assert!(
-        text.contains("lost | No loss, if a current copy is restored |"),
+        text.contains("lost | No loss, if a complete copy is restored |"),
         "{text}"
     );
 }
@@ -129,7 +129,7 @@ fn a_cost_says_what_is_exported_missing_or_not_simulated() {
         ("rocketmq-transaction-passed", "| Exported, to send again |"),
         (
             "kafka-segments-gone",
-            "| Records may be missed | No loss, if a current copy is restored |",
+            "| Records may be missed | No loss, if a complete copy is restored |",
         ),
         ("kafka-zk-under-kraft", "| Shown by the next analysis |"),
     ] {
@@ -171,6 +171,6 @@ fn files_that_must_be_deleted_are_one_cause_and_need_no_restore() {
 #[test]
 fn a_warning_says_if_its_count_does_not_hold_after_the_repair() {
     let text = first_page(&operation("rocketmq-nine-topics-lost", ""));
-    let warning = "- 70 messages would be delivered twice as it is, and 72 after the steps.";
+    let warning = "- As it is, 70 messages would be delivered twice. After the steps, 72 will be.";
     assert!(text.contains(warning), "{text}");
 }

@@ -33,7 +33,7 @@ fn the_duplicates_after_the_steps_are_those_of_the_plan() {
         };
         assert_has(
             &first_page(&store),
-            &format!("twice as it is, and {after} after the steps"),
+            &format!("twice. After the steps, {after} will be"),
         );
     }
 }
@@ -122,7 +122,7 @@ fn more_duplicates_after_a_repair_have_a_reason() {
     zero_recent_page(&store);
     assert_has(
         &first_page(&store),
-        "after the steps. The broker repeats the deliveries",
+        "will be. The broker repeats the deliveries",
     );
 }
 
@@ -231,14 +231,16 @@ fn every_delay_level_that_stops_is_counted() {
     empty_with_backup(&store, "delayOffset.json");
     let page = first_page(&store);
     assert_has(&page, "7 delay levels would stop delivering");
-    assert_has(&page, "neither the 9 waiting messages nor new ones");
+    assert_has(&page, "At least 9 messages are waiting.");
 }
 
 #[test]
 fn the_picture_of_a_failing_startup_says_so_and_shows_no_unrelated_partition() {
     let svg = written(&with_malformed_checkpoint(), "report", "picture.svg");
-    assert_has(&svg, ">If you start now: ");
     assert!(!svg.contains(">Segments<"), "{svg}");
+    let (unrepaired, repaired) = svg.rsplit_once(">After the repair<").unwrap();
+    assert_has(unrepaired, "never becomes ready");
+    assert!(!repaired.contains("class=\"failed\""), "{svg}");
 }
 
 #[test]
@@ -250,4 +252,23 @@ fn the_repaired_picture_says_which_harm_needs_another_step() {
     let (unrepaired, repaired) = svg.rsplit_once(">After the repair<").unwrap();
     assert!(!unrepaired.contains("until the manual step"), "{svg}");
     assert_has(repaired, "unavailable, until the manual step is taken");
+}
+
+#[test]
+fn a_missing_segment_of_a_compacted_log_is_never_counted_as_no_loss() {
+    let store = with_malformed_checkpoint();
+    fs::remove_file(store.store.join("d1/txstate-0/00000000000000001353.log")).unwrap();
+    let report = written(&store, "report", "report.md");
+    assert_has(
+        report.lines().next().unwrap(),
+        "; records missing in 1 partition",
+    );
+    assert_has(&report, "| Repair first (advised) | Not known |");
+}
+
+#[test]
+fn the_steps_for_several_log_directories_name_them() {
+    let report = written(&with_malformed_checkpoint(), "report", "report.md");
+    assert_has(&report, "The corrupt file is in name-");
+    assert_has(&report, "storescope repair DIR1 DIR2 ");
 }

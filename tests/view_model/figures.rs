@@ -298,7 +298,9 @@ impl Figures<'_> {
                 .lines()
                 .filter_map(|line| Some(line.split_once(label)?.1));
             let mut first = cells.filter_map(|cells| cells.trim().split("  ").next());
-            first.any(|cell| cell.replace([' ', '|'], "") == count.to_string())
+            // A report also says if the count may be higher.
+            let least = |cell: &str| cell.replace("at least", "").replace("Not known", "0");
+            first.any(|cell| least(cell).replace([' ', '|'], "") == count.to_string())
         };
         let options = summary.options.iter().take(2);
         let options = options.filter_map(|row| Some((row.explained_label(ENGLISH), row.lost?)));

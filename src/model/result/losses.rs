@@ -350,17 +350,6 @@ impl LossEvidence {
     }
 }
 
-/// What a list of losses has, and what it lacks.
-#[derive(Clone, Copy, Debug, Default)]
-#[doc(hidden)]
-#[non_exhaustive]
-pub struct LossTotals {
-    /// It is `None` if the broker does not start.
-    pub count: Option<LossCount>,
-    /// The least number of further lost user messages, whose offsets the files do not show.
-    pub unlisted: u64,
-}
-
 /// The number of lost messages, by the reason for the loss and by kind of message.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]

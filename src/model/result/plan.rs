@@ -432,3 +432,24 @@ impl ExpectedPlanResult {
         self.losses.map_or(0, |losses| losses.blocking)
     }
 }
+
+/// What a list of losses has, and what it lacks.
+#[derive(Clone, Copy, Debug, Default)]
+#[doc(hidden)]
+#[non_exhaustive]
+pub struct LossTotals {
+    /// It is `None` if the broker does not start.
+    pub count: Option<LossCount>,
+    /// The least number of further lost user messages, whose offsets the files do not show.
+    pub unlisted: u64,
+}
+
+impl LossTotals {
+    /// Completes the `count` of the store as it is with what its `plans` know.
+    pub fn of_plans(count: Option<LossCount>, plans: &[Plan]) -> Self {
+        let unrepaired = plans.iter().find(|plan| plan.is_unrepaired());
+        let effects = unrepaired.and_then(|plan| plan.expect.effects);
+        let unlisted = effects.map_or(0, |effects| effects.uncounted_losses);
+        Self { count, unlisted }
+    }
+}

@@ -3,6 +3,7 @@
 
 use super::DiagramInput;
 use super::axis::CollapsedAxis;
+use super::pin::{Pins, SiteKind};
 use crate::collections::{Order, SortedMap};
 use crate::contents::loss_map::LossMap;
 use crate::model::Outcome;
@@ -186,6 +187,17 @@ impl DiagramData {
             absent_lanes,
             coverage,
         }
+    }
+
+    /// Moves the topics that have a pin before the others that lose nothing, so that a picture
+    /// without buttons does not fold them away.
+    pub(crate) fn with_pinned_rows(mut self, pins: Pins<'_>) -> Self {
+        let is_pinned = |member: &TopicOrPartition| {
+            let mut kinds = pins.sites().map(|(_, site)| &site.kind);
+            kinds.any(|kind| matches!(kind, SiteKind::Row(name) if *name == member.name))
+        };
+        (self.user).order_by_cached_key(|member| member.lost == 0 && !is_pinned(member));
+        self
     }
 
     /// Puts the rows into the order of `other`, so that two pictures can be compared row by row.

@@ -67,6 +67,22 @@ impl Diagram {
         all.any(|element| element.attribute("class") == Some("expires"))
     }
 
+    /// Says that the startup fails, and pales what would look like a healthy broker.
+    pub(crate) fn mark_as_failed(&mut self, language: Language) {
+        const LINE: f64 = 20.0;
+        let tracks = svg::group("failed", std::mem::take(&mut self.elements));
+        self.elements = vec![
+            svg::text(
+                "failure",
+                0.0,
+                LINE - 8.0,
+                language.text(keys::PICTURE_NEVER_READY),
+            ),
+            tracks.with_attribute("transform", format_args!("translate(0 {LINE})")),
+        ];
+        self.height += LINE;
+    }
+
     /// Puts two diagrams of one width one above the other, each below its heading.
     pub(crate) fn stacked(parts: [(&str, Self); 2]) -> Self {
         const HEADING: f64 = 30.0;

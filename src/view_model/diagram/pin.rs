@@ -19,6 +19,8 @@ pub struct Pin {
     pub sites: Vec<Site>,
     /// True if retention deletes files, which the picture then marks.
     pub(crate) expires: bool,
+    /// True if a segment is missing from each site's offset to the next segment.
+    pub(crate) lacks_segments: bool,
     /// True if the advised repair deals with it.
     pub(crate) is_repaired: bool,
     pub(crate) least_losses: Vec<LeastLoss>,

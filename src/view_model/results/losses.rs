@@ -4,8 +4,9 @@ use crate::collections::SortedMap;
 use crate::contents::loss_table::{LostOffsets, LostTopic};
 use crate::facts;
 use crate::language::{Language, Sentence, keys, numbers};
-use crate::model::result::losses::{Loss, LossCount, LossFate, LossTotals};
+use crate::model::result::losses::{Loss, LossCount, LossFate};
 use crate::model::result::outcome::BrokerUsed;
+use crate::model::result::plan::LossTotals;
 use crate::view_model::common::broker_terms;
 
 /// Returns the label for the way in which a message is lost.

@@ -4,7 +4,7 @@
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
-use crate::model::result::plan::{ExpectedPlanResult, Plan};
+use crate::model::result::plan::{ExpectedPlanResult, LossTotals, Plan};
 
 pub(crate) fn unrepaired(plans: &[Plan]) -> Option<&ExpectedPlanResult> {
     let plan = plans.iter().find(|plan| plan.is_unrepaired())?;
@@ -14,7 +14,7 @@ pub(crate) fn unrepaired(plans: &[Plan]) -> Option<&ExpectedPlanResult> {
 /// Returns the number of messages that the summary counts as lost although no row of the losses
 /// stands for them, if there are any.
 pub(crate) fn unlisted_losses(plans: &[Plan]) -> Option<u64> {
-    Some(unrepaired(plans)?.effects?.uncounted_losses).filter(|count| *count > 0)
+    Some(LossTotals::of_plans(None, plans).unlisted).filter(|count| *count > 0)
 }
 
 /// Says that the summary counts more lost messages than the list of losses can show.

@@ -152,6 +152,8 @@ fn is_among_losses(problem: &Problem, finding: &Finding) -> bool {
     problem.is_log_fault()
         && finding.is(FindingRole::SkipsTimers)
         && are_stored
+        // The downtime loses those, and only the finding says so.
+        && !finding.facts.contains_key("expired")
         && !finding.is_after_repair()
         && counts.is_some_and(|(timed, lost)| (1..=lost).contains(&timed))
 }

@@ -7,7 +7,8 @@ use super::headline::{earlier_loss, further_harms};
 use super::problems::ListedCause;
 use super::steps::{describe_steps, leaves_only_consumed_losses};
 use super::{
-    Diagnosed, Invocation, Summary, SummaryContext, basis, further_costs, summarise, uncounted,
+    Diagnosed, Invocation, Summary, SummaryContext, basis, further_costs, store_placeholders,
+    summarise, uncounted,
 };
 use crate::advice::{
     AdvisedStep, Consequence, Headline, Objection, Problem, RepairEffect, StepKind, WaitReason,
@@ -15,9 +16,10 @@ use crate::advice::{
 use crate::collections::Order;
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
-use crate::model::effect::Effect;
+use crate::model::effect::{ClaimSubject, Effect};
 use crate::model::finding::{Finding, FindingRole};
 use crate::model::harm::Harm;
+use crate::model::ids;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::outcome::EndKind;
 use crate::model::result::problem::{Origin, Remedy, hidden_losses};
@@ -39,6 +41,8 @@ pub(crate) struct Incident {
     pub has_several_harms: bool,
     /// True if consumers receive more messages again than are counted.
     pub repeats_more: bool,
+    /// True if a partition or a segment is missing, and no plan counts its records.
+    pub lacks_uncounted_data: bool,
     /// All redeliveries, if the steps change their number.
     pub redeliveries: Option<Sentence>,
     /// The side effects of the repair, and what the next crash would lose without it.
@@ -59,7 +63,10 @@ impl Diagnosed<'_> {
     /// Words the diagnosis for a report. The summary leaves the price of the repair to
     /// [`Incident::warnings`].
     pub(crate) fn incident(self, hazards: &[Finding], language: Language) -> (Summary, Incident) {
-        let invocation = Invocation::default();
+        let invocation = Invocation {
+            paths: store_placeholders(&self.outcome.findings),
+            ..Invocation::default()
+        };
         let context = &SummaryContext::new(self, language, &invocation);
         let summary = summarise(context, hazards, None);
         let harms = harm_clauses(context);
@@ -75,6 +82,10 @@ impl Diagnosed<'_> {
             further_harms: further_harms(context, keys::SUMMARY_FURTHER_HARMS),
             has_several_harms: harms.len() > 1,
             repeats_more: self.diagnosis.has_uncounted_redeliveries(),
+            lacks_uncounted_data: problems_to_restore(context).any(|problem| {
+                let mut findings = problem.findings.iter();
+                problem.lost_as_advised() == Some(0) && findings.any(is_about_absent_records)
+            }),
             redeliveries: redeliveries(context),
             warnings: (price_of_repair(context, keys::EFFECT_FILLERS).into_iter())
                 .chain(further_costs::next_crash(context))
@@ -388,6 +399,22 @@ fn compares_nodes(step: &AdvisedStep) -> bool {
     matches!(step.kind, StepKind::CompareNodes)
 }
 
+fn is_about_absent_records(finding: &Finding) -> bool {
+    finding.is(FindingRole::MissingLogFile)
+        || ids::subject(&finding.id) == Some(ClaimSubject::Partitions) && finding.is_serious()
+}
+
+fn problems_to_restore<'c>(context: &'c SummaryContext<'_>) -> impl Iterator<Item = &'c Problem> {
+    let diagnosis = context.diagnosis;
+    let causes = diagnosis.problems().iter().filter(|it| it.is_cause());
+    causes.filter(|it| {
+        matches!(
+            diagnosis.consequences(&[it]),
+            [_, Consequence::DependsOnRestore]
+        )
+    })
+}
+
 /// Recommends the repair, with what it saves and what stays lost.
 fn repair(context: &SummaryContext<'_>) -> Sentence {
     let diagnosis = context.diagnosis;
@@ -412,12 +439,7 @@ fn repair(context: &SummaryContext<'_>) -> Sentence {
         let unsaved = context.lost_user_message_count().saturating_sub(saved);
         (ledger.total.lost().max(unsaved), ledger.is_lower_bound())
     });
-    let restores = (diagnosis.problems().iter().filter(|it| it.is_cause())).any(|it| {
-        matches!(
-            diagnosis.consequences(&[it]),
-            [_, Consequence::DependsOnRestore]
-        )
-    });
+    let restores = problems_to_restore(context).next().is_some();
     let key = match after {
         None => keys::INCIDENT_AFTER_UNKNOWN,
         Some((0, _)) if restores => keys::INCIDENT_AFTER_RESTORE,

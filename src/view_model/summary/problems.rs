@@ -192,6 +192,10 @@ pub(super) fn pins(context: &SummaryContext<'_>, causes: &[ListedCause]) -> Vec<
             harm_after_repair: harm.clone().filter(|_| !is_repaired).map(lasting),
             harm,
             expires: problems.clone().any(is_retention),
+            lacks_segments: problems.clone().all(|problem| {
+                !problem.is_log_fault()
+                    && (problem.finding_with_role(FindingRole::MissingLogFile)).is_some()
+            }),
             is_repaired,
             least_losses: (problems.clone().filter_map(|it| least_loss(context, it))).collect(),
             sites: problems.map(|it| site_of(context, it)).collect(),

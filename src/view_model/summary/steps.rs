@@ -67,13 +67,15 @@ pub(super) fn leaves_only_consumed_losses(context: &SummaryContext<'_>) -> bool 
 /// the steps cover every loss, others are known to be consumed, and no step sends an export.
 fn unconsumed_losses(context: &SummaryContext<'_>) -> Option<u64> {
     let losses = Plan::best_local(context.plans).and_then(|plan| plan.expect.losses);
-    let mut kinds = context.diagnosis.steps().iter().map(|step| &step.kind);
-    let rewrites = kinds
-        .clone()
-        .any(|it| matches!(it, StepKind::RewriteCompacted));
-    let is_covered =
-        (context.diagnosis.advised()).is_some_and(|it| rewrites || !it.is_lower_bound());
-    let resends = kinds.any(|it| matches!(it, StepKind::Resend));
+    let steps = context.diagnosis.steps();
+    let rewrite = steps.iter().find(|it| it.is_for(FindingRole::UnlistedLoss));
+    let rewritten = rewrite.map_or(&[][..], AdvisedStep::problems);
+    let mut problems = context.diagnosis.problems().iter().enumerate();
+    let is_covered = context.diagnosis.advised().is_some()
+        && problems.all(|(index, problem)| {
+            rewritten.contains(&index) || problem.advised.iter().all(|it| !it.is_lower_bound)
+        });
+    let resends = steps.iter().any(|it| matches!(it.kind, StepKind::Resend));
     let losses = losses.filter(|_| is_covered && !resends)?;
     // The count would include the messages that a replica sends again.
     (losses.unconsumed()).filter(|n| *n == 0 || losses.refetched_user_messages() == 0)
@@ -312,7 +314,9 @@ impl StepWords<'_> {
         let problems = step.problems.iter();
         let problems = problems.filter_map(|index| context.diagnosis.problems().get(*index));
         let logs = SortedSet::from_iter(problems.filter_map(|it| it.log(context.outcome)));
-        let names = list_names(logs.iter().map(|log| log.as_str()), context.language);
+        let topics = logs.iter().filter_map(|log| log.as_str().rsplit_once('-'));
+        let topics = SortedSet::from_iter(topics.map(|(topic, _)| topic));
+        let names = list_names(topics.into_iter(), context.language);
         plain(context.sentence(keys::FIX_REWRITE_COMPACTED, &facts! { names = names }))
     }
 
@@ -431,6 +435,9 @@ impl StepWords<'_> {
     fn changes_of(&self, plan: usize) -> Sentence {
         let context = self.context;
         let plan = context.plans.get(plan).into_iter();
+        let directory = plan
+            .clone()
+            .find_map(|it| self.directory_of_rejected_file(it));
         let changes: Vec<_> = plan
             .flat_map(|it| plans::changes_to_files(it, context.language))
             .collect();
@@ -438,7 +445,17 @@ impl StepWords<'_> {
             return Sentence::default();
         }
         let facts = facts! { changes = context.join_clauses(changes) };
-        context.sentence(keys::FIX_CHANGES, &facts)
+        (context.sentence(keys::FIX_CHANGES, &facts)).then(directory.unwrap_or_default())
+    }
+
+    /// Says which of several log directories has the file that ends the startup, if `plan` changes
+    /// it. Each has a file of that name.
+    fn directory_of_rejected_file(&self, plan: &Plan) -> Option<Sentence> {
+        let failure = self.context.diagnosis.problems().first()?;
+        let (file, facts) = (&failure.places.first()?.file, &failure.cause.facts);
+        let is_changed = plan.steps().any(|edit| edit.path() == Some(file));
+        (is_changed && facts.contains_key("folder"))
+            .then(|| self.context.sentence(keys::FIX_IN_DIRECTORY, facts))
     }
 
     /// Names the settings that a plan needs. The settings file may seem to have one already, but

@@ -4,6 +4,7 @@ use super::SummaryContext;
 use crate::advice::Problem;
 use crate::collections::{SortedMap, SortedSet};
 use crate::language::FindingText;
+use crate::model::finding::FindingRole;
 use crate::model::harm::Harm;
 
 /// Returns the text `kind` for each such harm that `problems` do as it is.
@@ -13,7 +14,12 @@ pub(super) fn of_problems<'p>(
     problems: impl IntoIterator<Item = &'p Problem>,
 ) -> Vec<(Harm, String)> {
     let mut ids = SortedSet::new();
-    (problems.into_iter().flat_map(|it| &it.findings))
+    // The records of a missing segment are counted, unless its log is compacted.
+    let findings = problems.into_iter().flat_map(|problem| {
+        let findings = problem.findings.iter();
+        findings.filter(|it| !(problem.is_log_fault() && it.is(FindingRole::MissingLogFile)))
+    });
+    findings
         .filter(|finding| !finding.is_after_repair() && ids.insert(&finding.id))
         .filter_map(|it| Some((it.harm()?, context.finding_text(kind, it)?.to_string())))
         .collect()

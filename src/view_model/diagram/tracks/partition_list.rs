@@ -1,7 +1,7 @@
 //! The list of partitions above the tracks of the chosen one.
 
 use super::canvas::{Canvas, LINE, bars};
-use super::queues::{ROW_GAP, ROW_HEIGHT, row_capacity};
+use super::queues::{PIN_CLEARANCE, ROW_GAP, ROW_HEIGHT, row_capacity};
 use super::retention::{self, Expiry};
 use super::{TrackOptions, close_up, problems};
 use crate::collections::Order;
@@ -120,7 +120,6 @@ fn draw_list_row(canvas: &mut Canvas<'_>, row: &DiagramRow<'_>) {
         }
     };
     if shapes.is_empty() {
-        const PIN_CLEARANCE: f64 = 24.0;
         let (x, y) = (track.left + PIN_CLEARANCE, track.band.baseline() - 6.0);
         let label = input.language.text(keys::TRACKS_NO_RECORDS);
         shapes.push(text("count", x, y, label));

@@ -70,6 +70,13 @@ pub(super) fn with_damage(
     for (from, to) in (canvas.pins.hidden_faults_in(log.name)).filter(|_| canvas.options.is_final) {
         paint_over(&mut ranges, PaintedRange::new(from, to, DESTROYED));
     }
+    let missing = (canvas.pins.sites()).filter(|(pin, _)| pin.lacks_segments);
+    let missing = missing.filter_map(|(_, site)| site.offset_in(log.name));
+    for from in missing.filter(|_| canvas.options.is_final) {
+        if let Some(next) = log.segments().iter().find(|segment| segment.from > from) {
+            paint_over(&mut ranges, PaintedRange::new(from, next.from, DESTROYED));
+        }
+    }
     for offset in faults_in(canvas, log.name).filter(|_| canvas.options.is_final) {
         let is_shown = |range: &PaintedRange| {
             range.paint.is_loss() && (range.from..=range.to).contains(&offset)

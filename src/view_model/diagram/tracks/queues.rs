@@ -22,6 +22,8 @@ use crate::view_model::results::consumer_offsets::{ResumePoints, resume_points};
 
 pub(super) const ROW_GAP: f64 = 11.0;
 pub(super) const ROW_HEIGHT: f64 = 18.0;
+/// The text in a row without bars leaves this much room for a pin.
+pub(super) const PIN_CLEARANCE: f64 = 24.0;
 
 /// Returns how many topics or partitions get a row, if each hundred pixels has room for `density`.
 pub(super) fn row_capacity(options: &TrackOptions<'_>, density: f64) -> usize {
@@ -279,7 +281,7 @@ fn draw_topic(canvas: &mut Canvas<'_>, row: &DiagramRow<'_>, gap: f64, readers: 
     let background = match is_older {
         true => text(
             "count",
-            track.left,
+            track.left + PIN_CLEARANCE,
             track.band.baseline(),
             input.language.text(keys::TRACKS_ONLY_OLDER),
         ),

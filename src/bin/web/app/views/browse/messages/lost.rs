@@ -20,6 +20,7 @@ use storescope::facts;
 use storescope::language::{Language, keys, numbers};
 use storescope::model::result::losses::{Loss, LossCount};
 use storescope::model::result::outcome::LARGE_LOG_BYTES;
+use storescope::model::result::plan::LossTotals;
 use storescope::model::result::plan::Plan;
 use storescope::report::loss_export::ExportFormat;
 use storescope::store::ReadError;
@@ -27,7 +28,6 @@ use storescope::view_model::browse::loss_filter::{self, ParsedLossFilter};
 use storescope::view_model::common::scroll::RowCache;
 use storescope::view_model::navigation::route::Navigation;
 use storescope::view_model::results::losses;
-use storescope::view_model::results::reconcile::describe_unlisted_losses;
 use web_sys::Url;
 use yew::prelude::*;
 
@@ -572,9 +572,8 @@ fn render_totals(count: &LossCount, view: &ViewProps) -> Html {
     if filter::is_after_steps(view) {
         return html! { <p id="losses-sum">{ view.broker_specific_text(keys::MESSAGES_STAY_LOST) }</p> };
     }
-    let unlisted = describe_unlisted_losses(view.repair_plans().unwrap_or_default(), view.language);
-    let totals = losses::describe_totals(Some(count), &view.loaded.outcome.broker, view.language)
-        .then(unlisted.unwrap_or_default());
+    let totals = LossTotals::of_plans(Some(*count), view.repair_plans().unwrap_or_default());
+    let totals = losses::describe_all(&totals, &view.loaded.outcome.broker, view.language);
     html! { <p id="losses-sum">{ sentence::render_sentence(&totals) }</p> }
 }
 
