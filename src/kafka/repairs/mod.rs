@@ -259,8 +259,11 @@ fn rename_misnamed_segments(
 /// Returns the folders of the damaged partitions. A folder must be restored entirely, because
 /// replicas have different segment boundaries.
 pub(super) fn partitions_to_restore(damaged: &[Loss]) -> BTreeSet<StorePath> {
-    let places = damaged.iter().filter_map(|loss| loss.place.as_ref());
-    places.map(|place| place.file.parent()).collect()
+    // Missing records have no place. By themselves, they are left to the question about a copy.
+    let has_damage = damaged.iter().any(|loss| loss.place.is_some());
+    let folder =
+        |loss: &Loss| (loss.place.as_ref()).map_or_else(|| loss.log(), |it| it.file.parent());
+    damaged.iter().filter(|_| has_damage).map(folder).collect()
 }
 
 /// Returns the partition folders that the broker loads and serves.
