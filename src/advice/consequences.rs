@@ -138,6 +138,7 @@ impl Diagnosis {
                 None => Consequence::NoLoss,
             },
             _ if is_repaired
+                && !by_hand.contains(&Harm::Unserved)
                 && !as_it_is
                     .worst_harm()
                     .is_some_and(|it| by_hand.contains(&it)) =>

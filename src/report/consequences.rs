@@ -141,9 +141,12 @@ fn is_unrelated(finding: &Finding) -> bool {
     finding.history || finding.is(FindingRole::Workload)
 }
 
-/// Describes a finding. Its details say what to do, so an unrelated one is shown without them.
+/// Describes a finding. Its details say what to do, so they are left out if it gets no step, or if
+/// the steps deal with its committed offsets in their own way.
 pub(super) fn describe_finding(finding: &Finding, language: Language) -> Sentence {
-    if is_unrelated(finding) {
+    let has_own_step =
+        finding.is(FindingRole::SetsOffsets) || finding.is(FindingRole::LacksCommittedOffsets);
+    if is_unrelated(finding) || has_own_step {
         language.brief_finding(&[], finding)
     } else {
         language.finding(finding)

@@ -324,10 +324,20 @@ fn impact(report: &ReportContext<'_>, summary: &Summary) -> Option<Sentence> {
     sentences.extend(reconcile::describe_unlisted_losses(plans, report.language));
     sentences.extend(describe_affected_topics(report, &report.lost_topics));
     sentences.extend([
+        aborted_losses(report),
         consumed_losses(report),
         report.incident.further_harms.clone(),
     ]);
     Some(join_sentences(sentences))
+}
+
+/// Explains why a partition loses more offsets than records.
+pub(super) fn aborted_losses(report: &ReportContext<'_>) -> Sentence {
+    let aborted = report.outcome.losses.unwrap_or_default().aborted;
+    match aborted > 0 && report.summary.lost > 0 && report.outcome.broker.has_partitions() {
+        true => report.sentence(keys::REPORT_IMPACT_ABORTED, &facts! {}),
+        false => Sentence::default(),
+    }
 }
 
 /// Says how many of the lost messages the consumers already have, which limits the harm.
@@ -338,7 +348,7 @@ pub(super) fn consumed_losses(report: &ReportContext<'_>) -> Sentence {
     let key = match consumed {
         _ if consumed == 0 || consumed > lost => return Sentence::default(),
         _ if is_all && report.incident.blocks_consumers => keys::REPORT_IMPACT_ALL_PASSED,
-        _ if is_all => keys::REPORT_IMPACT_ALL_CONSUMED,
+        _ if is_all && !report.incident.has_several_harms => keys::REPORT_IMPACT_ALL_CONSUMED,
         _ => keys::REPORT_IMPACT_CONSUMED,
     };
     report.sentence(key, &facts! { n = consumed, total = lost })

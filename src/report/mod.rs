@@ -50,6 +50,7 @@ use crate::contents::repaired::RepairedStartup;
 use crate::evidence::Evidence;
 use crate::evidence::aliases::Aliases;
 use crate::evidence::redact::Redact;
+use crate::facts;
 use crate::language::escape::escape_control_keeping_lines;
 use crate::language::{Language, Sentence, keys};
 use crate::model::replay::map::StoreStateAtStep;
@@ -321,6 +322,9 @@ impl<'r> ReportContext<'r> {
         };
         first_page::write_first_page(self, &self.summary, &mut document);
         document.push(Block::Appendix(self.translate(keys::REPORT_APPENDIX)));
+        if !self.summary.causes.is_empty() {
+            document.add_translated_paragraph(keys::REPORT_APPENDIX_SCOPE, &facts! {});
+        }
         operator::write_advice(self, &self.summary, &mut document);
         appendix::write_appendix(self, &mut document);
         document.blocks

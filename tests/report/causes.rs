@@ -99,7 +99,7 @@ fn the_title_names_the_harms_that_have_no_count() {
         "{page}"
     );
     assert!(
-        page.contains("| These groups receive every message again |"),
+        page.contains("| These groups receive every message again, at least "),
         "{page}"
     );
     assert!(

@@ -272,3 +272,12 @@ fn the_steps_for_several_log_directories_name_them() {
     assert_has(&report, "The corrupt file is in name-");
     assert_has(&report, "storescope repair DIR1 DIR2 ");
 }
+
+#[test]
+fn the_plan_to_restore_has_every_partition_that_loses_records() {
+    let store = aged("kafka-strays", 0).with("--replicas 1");
+    fs::remove_file(store.store.join("d2/orders-0/00000000000000002863.log")).unwrap();
+    let log = store.store.join("d2/ledger-0/00000000000000001604.log");
+    overwrite(&log, 4096, &[0; 4096]);
+    assert_has(stdout(&store.run("plan")), "a backup: ledger-0, orders-0.");
+}

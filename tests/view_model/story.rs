@@ -274,7 +274,7 @@ fn a_figure_that_differs_from_the_other_views_says_what_it_counts() {
     );
     let damaged = screen("advice/all_clear/rocketmq-several-damages");
     assert!(
-        damaged.contains("twice. After the steps, 24 will be"),
+        damaged.contains("twice. After the steps, at least 24 will be"),
         "{damaged}"
     );
 }

@@ -66,7 +66,7 @@ pub(super) fn cost_labels(context: &SummaryContext<'_>, problems: &[&Problem]) -
         remedies.any(Remedy::applies_plan) && leaves_only_side_effects(&consequences);
     let own = own_labels(context, problems, &mut consequences);
     let repeats_more = problems.iter().any(|problem| repeats_uncounted(problem));
-    let replay = replay_label(context, problems, &mut consequences);
+    let replay = replay_label(context, problems, &consequences);
     let mut labels = labels(context, consequences, repeats_more, tone);
     labels.after_steps.splice(..0, replay);
     labels.as_it_is.splice(..0, own);
@@ -104,22 +104,19 @@ fn own_labels(
     own.into_iter().map(|(_, label)| label).collect()
 }
 
-/// If the steps send groups back to the first offset, says so in place of the counted redeliveries,
-/// which are only a small part of that.
+/// Says so if the steps send groups back to the first offset. The counted redeliveries are only a
+/// small part of that.
 fn replay_label(
     context: &SummaryContext<'_>,
     problems: &[&Problem],
-    [_, after]: &mut [Consequence; 2],
+    [_, after]: &[Consequence; 2],
 ) -> Option<String> {
     let mut steps = context.diagnosis.steps().iter();
     steps.find(|step| matches!(step.kind, StepKind::ChooseFirstOffsets))?;
     let role = FindingRole::LacksCommittedOffsets;
     problems.iter().find_map(|it| it.finding_with_role(role))?;
-    let Consequence::Harms { harms, .. } = after else {
-        return None;
-    };
-    harms.remove(&Harm::Redelivery);
-    Some(context.text(keys::HARM_REPLAYED).to_string())
+    matches!(after, Consequence::Harms { .. })
+        .then(|| context.text(keys::HARM_REPLAYED).to_string())
 }
 
 /// Returns true if the cost after the steps alone would not say what becomes of a serious harm.

@@ -63,5 +63,6 @@ pub(super) fn redeliveries(context: &SummaryContext<'_>, is_in_headline: bool) -
         return Some(context.sentence(keys::COST_REDELIVERED, &facts));
     };
     facts.extend((rest > 0).then(|| ("rest".into(), rest.into())));
+    facts.extend(context.amount(now, rest > 0 && diagnosis.has_uncounted_redeliveries()));
     Some(context.sentence(keys::COST_REDELIVERED_CHANGED, &facts))
 }

@@ -43,7 +43,7 @@ pub(crate) struct Incident {
     pub repeats_more: bool,
     /// True if a partition or a segment is missing, and no plan counts its records.
     pub lacks_uncounted_data: bool,
-    /// All redeliveries, if the steps change their number.
+    /// All redeliveries, if the steps change their number or the files do not show them all.
     pub redeliveries: Option<Sentence>,
     /// The side effects of the repair, and what the next crash would lose without it.
     pub warnings: Vec<Sentence>,
@@ -129,14 +129,16 @@ impl Diagnosed<'_> {
     }
 }
 
-/// Counts the redeliveries without and with the steps, if the two differ and are complete. Says
+/// Counts the redeliveries without and with the steps, if the two differ or are incomplete. Says
 /// why a repair that saves messages also repeats more.
 fn redeliveries(context: &SummaryContext<'_>) -> Option<Sentence> {
     let diagnosis = context.diagnosis;
-    let (now, after) = diagnosis.as_it_is().zip(diagnosis.advised())?;
-    let differs = now.redelivered() != after.redelivered();
-    let counts = further_costs::redeliveries(context, false)
-        .filter(|_| differs && !diagnosis.has_uncounted_redeliveries())?;
+    let counts = further_costs::redeliveries(context, false)?;
+    if diagnosis.has_uncounted_redeliveries() {
+        return Some(counts);
+    }
+    let both = diagnosis.as_it_is().zip(diagnosis.advised());
+    let (now, after) = both.filter(|(now, after)| now.redelivered() != after.redelivered())?;
     let findings = diagnosis.problems().iter().flat_map(Problem::findings);
     let effects = findings.filter_map(Finding::effect);
     let mut repeating = effects.filter(|it| it.harm == Harm::Redelivery).peekable();
