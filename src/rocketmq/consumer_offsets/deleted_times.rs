@@ -7,6 +7,7 @@ use crate::contents::consumer_offsets::{GroupProgress, MessageSpan};
 use crate::decode::Cursor;
 use crate::decode::num::long_of;
 use crate::rocketmq::contents::running::RunningBroker;
+use crate::rocketmq::format::consume_queue::Unit;
 use crate::rocketmq::format::index_file::{
     self, ENTRY, IndexEntry, IndexHeader, entry_at, read_header,
 };
@@ -38,8 +39,9 @@ pub fn estimate_skipped_message_times(
         let (topic, id) = (row.topic.as_str(), row.queue_id);
         if let Some(span) = &mut row.next.skipped {
             let stored = |number| match running.entry_ignoring_min_offset(topic, id, number)? {
-                Some(unit) => clock.store_time(unit.offset),
-                None => Ok(None),
+                // A queue that recovery has rebuilt has only padding there.
+                Some(unit) if unit != Unit::BLANK => clock.store_time(unit.offset),
+                _ => Ok(None),
             };
             span.first_time = stored(span.from_offset)?;
             span.last_time = stored(last_offset(span))?;
