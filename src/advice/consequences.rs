@@ -117,6 +117,9 @@ impl Diagnosis {
         let mut harms_after = counted(after.as_ref());
         harms_after.retain(|harm, _| is_final(harm) || !by_hand.contains(harm));
         let is_repaired = remedies().any(Remedy::applies_plan);
+        let creates_topics = (remedies().filter(|it| it.follows_startup()))
+            .filter_map(Remedy::finding)
+            .any(|finding| ids::subject(&finding.id) == Some(ClaimSubject::Topics));
         let analyses_again = self.steps().iter().any(AdvisedStep::analyses_again);
         let is_side_effect = !is_harmless && remedies().next().is_none();
         let after_steps = match &after {
@@ -138,7 +141,7 @@ impl Diagnosis {
                 None => Consequence::NoLoss,
             },
             _ if is_repaired
-                && !by_hand.contains(&Harm::Unserved)
+                && !creates_topics
                 && !as_it_is
                     .worst_harm()
                     .is_some_and(|it| by_hand.contains(&it)) =>

@@ -8,9 +8,9 @@ use crate::contents::consumer_offsets::{ConsumerOffsets, GroupProgress};
 use crate::contents::loss_table::LostTopic;
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
-use crate::model::Finding;
 use crate::model::finding::FindingRole;
 use crate::model::result::basis::Basis;
+use crate::model::{Finding, Scope};
 use crate::view_model::results::{consumer_offsets, losses, plans};
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
@@ -109,23 +109,26 @@ fn write_affected_consumers(report: &ReportContext<'_>, document: &mut Document)
     }
     let describe = |kind| describe_kind(kind, language);
     document.list(related.into_iter().map(describe));
-    if !unrelated.is_empty() {
-        document.add_translated_paragraph(keys::REPORT_CONCERNED_UNRELATED, &facts! {});
-        document.list(unrelated.into_iter().map(describe));
-    }
     let columns = [
         ColumnKey::Text(keys::REPORT_GROUP),
         ColumnKey::Text(keys::REPORT_QUEUE),
         ColumnKey::Text(keys::REPORT_EFFECT),
     ];
     document.table(columns, rows, MAX_ROWS);
+    if !unrelated.is_empty() {
+        document.add_translated_paragraph(keys::REPORT_CONCERNED_UNRELATED, &facts! {});
+        document.list(unrelated.into_iter().map(describe));
+    }
 }
 
 /// Groups the findings about consumers by kind. Only the first of an unrelated kind is described,
 /// so that is the one with the most messages.
 fn kinds_of_findings(offsets: &ConsumerOffsets, language: Language) -> Vec<Vec<&Finding>> {
-    let (incidents, _) = consumer_offsets::incidents(offsets, language);
+    let (incidents, mut untitled) = consumer_offsets::incidents(offsets, language);
     let mut kinds = Vec::from_iter(incidents.into_iter().map(|it| it.findings));
+    untitled.retain(|it| !it.history && matches!(it.scopes.first(), Some(Scope::Group { .. })));
+    untitled.order_by(|one, other| one.id.cmp(&other.id));
+    kinds.extend((untitled.chunk_by(|one, other| one.id == other.id)).map(<[_]>::to_vec));
     for kind in kinds.iter_mut().filter(|it| it.iter().all(|it| it.history)) {
         kind.order_by_key(|it| (it.is_item(), Reverse(message_count(it))));
     }

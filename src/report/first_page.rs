@@ -324,20 +324,26 @@ fn impact(report: &ReportContext<'_>, summary: &Summary) -> Option<Sentence> {
     sentences.extend(reconcile::describe_unlisted_losses(plans, report.language));
     sentences.extend(describe_affected_topics(report, &report.lost_topics));
     sentences.extend([
-        aborted_losses(report),
+        uncounted_losses(report),
         consumed_losses(report),
         report.incident.further_harms.clone(),
     ]);
     Some(join_sentences(sentences))
 }
 
-/// Explains why a partition loses more offsets than records.
-pub(super) fn aborted_losses(report: &ReportContext<'_>) -> Sentence {
+/// Says what the count of lost records leaves out.
+pub(super) fn uncounted_losses(report: &ReportContext<'_>) -> Sentence {
     let aborted = report.outcome.losses.unwrap_or_default().aborted;
-    match aborted > 0 && report.summary.lost > 0 && report.outcome.broker.has_partitions() {
-        true => report.sentence(keys::REPORT_IMPACT_ABORTED, &facts! {}),
-        false => Sentence::default(),
-    }
+    let has_aborted = aborted > 0 && report.outcome.broker.has_partitions();
+    let keys = [
+        (report.incident.lacks_uncounted_data).then_some(keys::REPORT_IMPACT_UNCOUNTED),
+        has_aborted.then_some(keys::REPORT_IMPACT_ABORTED),
+    ];
+    let keys = keys
+        .into_iter()
+        .flatten()
+        .filter(|_| report.summary.lost > 0);
+    join_sentences(keys.map(|key| report.sentence(key, &facts! {})))
 }
 
 /// Says how many of the lost messages the consumers already have, which limits the harm.

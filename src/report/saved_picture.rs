@@ -2,7 +2,7 @@
 
 use super::ReportContext;
 use super::first_page::{
-    aborted_losses, assumptions_of, consumed_losses, metadata_lines, title, warnings,
+    assumptions_of, consumed_losses, metadata_lines, title, uncounted_losses, warnings,
     what_was_checked,
 };
 use super::picture::{result_diagram, svg_file};
@@ -21,7 +21,7 @@ pub(super) fn render(report: &ReportContext<'_>) -> String {
     caption.warnings = warnings(report).iter().map(Sentence::to_string).collect();
     let plans = report.evidence.plans.as_deref().unwrap_or_default();
     let unlisted = describe_unlisted_losses(plans, language);
-    let notes = unlisted.into_iter().chain([aborted_losses(report)]);
+    let notes = unlisted.into_iter().chain([uncounted_losses(report)]);
     (caption.assumptions).extend(notes.filter(|it| !it.is_empty()).map(|it| it.to_string()));
     if summary.causes.is_empty() {
         // The warnings have the costs of any crash.

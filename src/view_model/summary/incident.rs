@@ -135,7 +135,10 @@ fn redeliveries(context: &SummaryContext<'_>) -> Option<Sentence> {
     let diagnosis = context.diagnosis;
     let counts = further_costs::redeliveries(context, false)?;
     if diagnosis.has_uncounted_redeliveries() {
-        return Some(counts);
+        // The result of a restore is not simulated.
+        let is_open = diagnosis.steps().iter().any(AdvisedStep::analyses_again);
+        let lead = is_open.then(|| context.text(keys::SUMMARY_IF_STARTED));
+        return Some(lead.unwrap_or_default().then(counts));
     }
     let both = diagnosis.as_it_is().zip(diagnosis.advised());
     let (now, after) = both.filter(|(now, after)| now.redelivered() != after.redelivered())?;
