@@ -4,6 +4,5 @@ mod broker_trait;
 mod files;
 mod former_paths;
 mod paths;
-mod shapes;
 mod texts;
 mod unsupported;
