@@ -32,6 +32,8 @@ pub(crate) enum Objection {
     Unsimulated,
     /// The problem with this index loses nothing, but needs attention.
     Problem(usize),
+    /// Log files were not read, and may be damaged.
+    Unread,
 }
 
 impl Grounds<'_> {
@@ -70,6 +72,11 @@ impl Grounds<'_> {
             Err(Objection::Problem(index))
         } else if history.any(|finding| finding.is(FindingRole::NoLog)) {
             Err(Objection::NoLog)
+        } else if self
+            .unrepaired
+            .is_some_and(|plan| plan.expect.unexamined_bytes > 0)
+        {
+            Err(Objection::Unread)
         } else {
             Ok(AllClear(()))
         }

@@ -99,6 +99,7 @@ impl<'a> Grounds<'a> {
                     | Objection::TornBytes(_)
                     | Objection::Problem(_)
                     | Objection::Unsimulated
+                    | Objection::Unread
             )
         };
         limits.all(|limit| limit.is(FindingRole::UnsimulatedFeature))

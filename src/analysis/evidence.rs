@@ -13,7 +13,7 @@ use crate::model::{Outcome, Progress};
 
 impl Analysis {
     /// Collects all answers for a report or a capsule, and sets the scope that those need. For a
-    /// large log, damage and file checksums are left out unless the scope is the entire log. A
+    /// large log, the check and the file checksums are left out unless the scope has `whole_log`. A
     /// capsule that was made with the same options returns its saved answers.
     pub fn evidence(
         &mut self,
@@ -50,8 +50,11 @@ impl Analysis {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Checksums, SimulationError> {
         let outcome = &self.startup(progress)?.outcome;
-        let reads_entire_log = self.scope.whole_log;
-        Ok(Checksums::choose(self.store(), outcome, reads_entire_log))
+        Ok(Checksums::choose(
+            self.store(),
+            outcome,
+            self.scope.whole_log,
+        ))
     }
 
     /// Like [`Self::evidence`], but computes the files' checksums only for an output that shows
@@ -72,13 +75,13 @@ impl Analysis {
         // its findings name every such read.
         let is_assessed = assessment.plans.is_ok();
         let is_readable = recovery.outcome.end.kind != EndKind::Unreadable;
-        let reads_entire_log = self.scope.whole_log || !recovery.outcome.has_large_log();
-        let damage = if is_assessed && reads_entire_log {
+        let is_full = self.scope.whole_log || !recovery.outcome.has_large_log();
+        let damage = if is_assessed && is_full {
             Some(self.damage(progress)?.clone())
         } else {
             None
         };
-        let checksums = if is_assessed && reads_entire_log && shows_checksums {
+        let checksums = if is_assessed && is_full && shows_checksums {
             inputs::checksum_files(self.store(), progress).ok()
         } else {
             None

@@ -10,7 +10,6 @@ use crate::contents::loss_map::{LossClass, offsets_in_log};
 use crate::contents::loss_table::{LossFilter, LossTable};
 use crate::model::Progress;
 use crate::model::result::losses::{Loss, Slot};
-use crate::planner::assessment::visit_losses;
 use crate::store::ReadError;
 
 impl Analysis {
@@ -121,9 +120,7 @@ impl Analysis {
         visit: &mut dyn FnMut(Loss, (i64, i64)),
     ) -> Result<(), ReadError> {
         let reread = &mut |visit: &mut dyn FnMut(Loss)| match self.known_startup() {
-            Some(started) => {
-                visit_losses(self.baseline(), started, &self.options, visit, &mut drop).map(drop)
-            }
+            Some(started) => self.visit_losses(started, visit, &mut drop).map(drop),
             None => Ok(()),
         };
         losses.each(&LossFilter::default(), reread, &mut |loss| {

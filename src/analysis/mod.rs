@@ -15,6 +15,7 @@
 //! | `node` | Answers for the store as one node of a cluster. |
 //! | `nodes_in_input` | Compares the stores and the summary files of one input. |
 //! | `open` | Opens a store on disk. |
+//! | `quick` | Answers without the old files of a large log, before all of it is read. |
 //! | `what_if` | Compares a scenario with the startup. |
 //! | `repaired` | Analyses the store that a plan produces. |
 //! | `summary_files` | Finds and reads the summaries of nodes. |
@@ -32,6 +33,7 @@ mod node;
 pub(crate) mod nodes_in_input;
 #[cfg(not(target_arch = "wasm32"))]
 mod open;
+mod quick;
 mod repaired;
 pub(crate) mod summary_files;
 mod what_if;
@@ -72,6 +74,7 @@ pub mod nodes {
     pub use super::nodes_in_input::open_nodes_and_summaries;
     pub use super::summary_files::read_summaries;
     pub use crate::cluster::equalize::Equalizer;
+    pub use crate::cluster::quick::{compare_quickly, read_all};
     pub use crate::cluster::summary::NodeSummary;
     pub use crate::cluster::{compare_peers, compare_remaining_peers, peer};
 }

@@ -4,13 +4,16 @@ use super::summary_files::{read_expanded_summaries, read_summary, summary_files}
 use super::{Analysis, ClusterNode};
 use crate::broker::RecoveryOptions;
 use crate::cluster::compare_peers;
-use crate::cluster::peer::{InProcess, Result, Saved, as_peers};
+
+use crate::cluster::peer::{InProcess, Peer, Result, Saved, as_peers};
+use crate::cluster::quick::{compare_quickly, read_all};
 use crate::contents::replicas::ReplicaComparison;
 use crate::contents::rows::Explanation;
 use crate::facts;
 use crate::input::{SUPPORTED, files_named_as_summaries};
 use crate::model::{Fact, Progress};
 use crate::store::Store;
+use std::collections::BTreeSet;
 
 /// The stores of several nodes, each with the name of its folder, and the summaries of others.
 type StoresAndSummaries = (Vec<(String, Analysis)>, Vec<Saved>);
@@ -43,6 +46,34 @@ pub(crate) fn compare_nodes_in(
     options: &RecoveryOptions,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<ReplicaComparison> {
+    let is_quick = false;
+    with_nodes_in(files, options, is_quick, progress, compare_peers)
+}
+
+/// Like [`compare_nodes_in`], without the old files of large logs. The flag is true if there are
+/// any, so that the result is provisional.
+pub(crate) fn compare_nodes_quickly_in(
+    files: Store,
+    options: &RecoveryOptions,
+    progress: &mut dyn FnMut(Progress),
+) -> Result<(ReplicaComparison, bool)> {
+    let is_quick = true;
+    with_nodes_in(files, options, is_quick, progress, |peers| {
+        if let Some(comparison) = compare_quickly(peers, &BTreeSet::new())? {
+            return Ok((comparison, true));
+        }
+        read_all(peers)?;
+        Ok((compare_peers(peers)?, false))
+    })
+}
+
+fn with_nodes_in<T>(
+    files: Store,
+    options: &RecoveryOptions,
+    is_quick: bool,
+    progress: &mut dyn FnMut(Progress),
+    compare: fn(&mut [&mut dyn Peer]) -> Result<T>,
+) -> Result<T> {
     let (expanded, mut analyses) = open_nodes(files.clone(), options, progress);
     let mut summaries = files_named_as_summaries(&expanded);
     if analyses.is_empty() {
@@ -69,12 +100,12 @@ pub(crate) fn compare_nodes_in(
     }
     let mut stores = Vec::new();
     for (name, analysis) in analyses {
-        let mut node = ClusterNode::new(&name, analysis, progress)?;
+        let mut node = ClusterNode::new(&name, analysis.with_quick(is_quick), progress)?;
         stores.push(InProcess::new(&name, move |request| {
             node.answer(request, &mut drop)
         }));
     }
     let mut peers = as_peers(&mut stores);
     peers.extend(as_peers(&mut saved));
-    compare_peers(&mut peers)
+    compare(&mut peers)
 }

@@ -18,11 +18,11 @@ pub(crate) enum Checksums {
 
 impl Checksums {
     /// Chooses the checksums for a capsule with the real names.
-    pub fn choose(store: &Store, outcome: &Outcome, reads_entire_log: bool) -> Self {
+    pub fn choose(store: &Store, outcome: &Outcome, is_full: bool) -> Self {
         // The files of another capsule lack most of their bytes.
         if store.precomputed_results::<Evidence>().is_some() {
             Self::Nothing
-        } else if reads_entire_log || store.bytes() <= MAX_HASHED_BYTES {
+        } else if is_full || store.bytes() <= MAX_HASHED_BYTES {
             Self::EntireFiles
         } else if outcome.has_large_log() {
             Self::Nothing

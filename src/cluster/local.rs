@@ -123,6 +123,18 @@ impl LocalLogs {
         Ok(logs)
     }
 
+    /// Reads each log of which only the end has been read.
+    pub fn read_all(&mut self, progress: &mut dyn FnMut(Progress)) -> Result<(), ReadError> {
+        let mut on_bytes = progress_reporter(self.store.bytes(), progress);
+        for index in self.logs.values_mut() {
+            if index.read_from.is_some() {
+                index.read(i64::MIN, &mut on_bytes)?;
+            }
+            index.affected_from = None;
+        }
+        Ok(())
+    }
+
     pub fn record_startup(&mut self, started: &RecoveryResult) {
         let (node, outcome) = (&mut self.identity, &started.outcome);
         node.broker.clone_from(&outcome.broker.family);
@@ -152,6 +164,7 @@ impl LocalLogs {
     pub fn answer(&mut self, request: Request) -> peer::Result<Reply> {
         let reply = match request {
             Request::Summary(_) => Ok(Reply::Summary(Box::new(self.summary()))),
+            Request::ReadAll => self.read_all(&mut drop).map(|()| Reply::Done),
             Request::Divide(logs) => self.divide(logs).map(Reply::Logs),
             Request::Donate(ranges) => self.donate(ranges).map(Reply::Entries),
             Request::Accept(entries) => self.accept(entries).map(|()| Reply::Done),
@@ -197,6 +210,10 @@ impl LocalLogs {
                 .zip(index.files.first())
                 .is_some_and(|(last, (_, first))| last != first),
             read_from: index.read_from,
+            unread_bytes: (index.files.iter())
+                .take_while(|(start, _)| Some(*start) < index.read_from)
+                .filter_map(|(_, path)| Some(self.store.get(path)?.size()))
+                .sum(),
             affected_from: index.affected_from,
             kept_end: self
                 .log_ends

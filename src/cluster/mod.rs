@@ -20,6 +20,7 @@
 //! | `history` | Chooses the entries that every copy should have. |
 //! | `patches` | Derives the changes of each copy from them. |
 //! | `merge`, `differences`, `compare` | Work out what each copy lacks, and what becomes of it if the nodes start as they are. |
+//! | `quick` | Compares the ends of large logs first, and then has the rest read. |
 //! | `equalize` | Moves the entries between the nodes, until all copies are equal. |
 //! | `repair` | Does that for one node only, as a repair of its plan. |
 //! | `logs`, `nodes` | Compare the logs, or the committed offsets, of any two stores. |
@@ -39,6 +40,7 @@ mod merge;
 pub mod nodes;
 mod patches;
 pub mod peer;
+pub(crate) mod quick;
 mod repair;
 pub mod summary;
 mod survey;

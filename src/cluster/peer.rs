@@ -33,6 +33,8 @@ pub trait Peer {
 pub enum Request {
     /// Describe the node with its staged changes.
     Summary(Detail),
+    /// Read the files that a quick comparison has left out, and search them from now on.
+    ReadAll,
     /// Describe these logs again, from an offset on and with their runs divided.
     Divide(BTreeMap<String, (i64, Cuts)>),
     /// Send the first entries of these ranges, or the next ones if there is no range.

@@ -74,6 +74,9 @@ pub struct LogSummary {
     pub(crate) has_several_files: bool,
     /// The offset before which a large log was not read.
     pub(crate) read_from: Option<i64>,
+    /// The size of the files before that offset. Older summaries do not have it.
+    #[serde(default)]
+    pub(crate) unread_bytes: u64,
     /// The offset from which its own startup affects it. Other copies may make the node read more.
     pub(crate) affected_from: Option<i64>,
     /// The end of the log after startup, or `None` if the node does not start.

@@ -25,13 +25,13 @@ use crate::operations;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
 
-/// Options that select how thoroughly a store is assessed.
-#[derive(Clone, Copy, Debug, Default)]
+/// Options that select how thoroughly a store is assessed. By default, all of the log is read.
+#[derive(Clone, Copy, Debug)]
 pub struct AssessmentScope {
-    /// Search all of a large log for losses, and not only the files that startup affects.
+    /// Like `all_losses`. For a large store, also try the plans under other broker versions, and
+    /// include the check and the files' checksums in reports and capsules.
     pub whole_log: bool,
-    /// Count the losses of the unrepaired store in all files of a large log. Repair plans are still
-    /// evaluated only on the files that startup affects.
+    /// Search all of a large log for losses, and not only the files that startup affects.
     pub all_losses: bool,
     /// Also look for repair plans that only shorten the startup. Such plans never change the
     /// recommended action.
@@ -39,6 +39,17 @@ pub struct AssessmentScope {
     /// The current time in Unix milliseconds. The plans assume a startup at this time, unless the
     /// options give another.
     pub now_ms: Option<i64>,
+}
+
+impl Default for AssessmentScope {
+    fn default() -> Self {
+        Self {
+            whole_log: false,
+            all_losses: false,
+            faster_plans: false,
+            now_ms: None,
+        }
+    }
 }
 
 impl AssessmentScope {
@@ -50,16 +61,45 @@ impl AssessmentScope {
         }
     }
 
+    /// Returns this scope without the files of a large log that startup does not affect.
+    #[must_use]
+    pub fn quick(self) -> Self {
+        Self {
+            whole_log: false,
+            all_losses: false,
+            ..self
+        }
+    }
+
+    /// Returns the files of `store` that this scope leaves unread.
+    pub(crate) fn skipped_files(
+        self,
+        store: &Store,
+        started: &RecoveryResult,
+        options: &RecoveryOptions,
+    ) -> Result<BTreeSet<StorePath>, ReadError> {
+        match input::model_for(store, options).impact_analyzer() {
+            Some(advisor) if self.is_quick() && started.outcome.has_large_log() => {
+                advisor.unaffected_files(store, started)
+            }
+            _ => Ok(BTreeSet::new()),
+        }
+    }
+
+    pub(crate) fn is_quick(self) -> bool {
+        !self.whole_log && !self.all_losses
+    }
+
     /// Returns true if an assessment in this scope has everything that `other` asks for, whatever
     /// their times.
     pub(crate) fn includes(self, other: Self) -> bool {
         self.whole_log >= other.whole_log
-            && self.all_losses >= other.all_losses
+            && self.is_quick() <= other.is_quick()
             && self.faster_plans >= other.faster_plans
     }
 
     /// Adjusts the scope for a report or a saved analysis. These also list plans that only shorten
-    /// the startup, unless the log is large and is not read in full.
+    /// the startup, unless the log is large and `whole_log` is not set.
     pub(crate) fn for_report_or_capsule(self, outcome: &Outcome) -> Self {
         Self {
             faster_plans: self.whole_log || !outcome.has_large_log(),
@@ -68,26 +108,17 @@ impl AssessmentScope {
     }
 }
 
-/// Counts the losses of a startup as `assess` does, without trying any plan.
-/// `original` is the store before any edit.
-pub(crate) fn count_losses(
-    original: &Store,
-    started: &RecoveryResult,
-    options: &RecoveryOptions,
-    progress: &mut dyn FnMut(Progress),
-) -> Result<Option<LossCount>, ReadError> {
-    visit_losses(original, started, options, &mut drop, progress)
-}
-
-/// Like [`count_losses`], and passes each loss to `visit`.
+/// Counts the losses of a startup as `assess` does, without trying any plan, and passes each to
+/// `visit`. `original` is the store before any edit.
 pub(crate) fn visit_losses(
     original: &Store,
     recovery: &RecoveryResult,
     options: &RecoveryOptions,
+    scope: AssessmentScope,
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Option<LossCount>, ReadError> {
-    let skipped_files = files_skipped_in_loss_search(original, recovery, options)?;
+    let skipped_files = scope.skipped_files(original, recovery, options)?;
     let examined = without_files(original, &skipped_files);
     let mut count = operations::losses(&examined, recovery, options, visit, progress)?;
     // Files that were left out of the search look as if retention had deleted them, so the
@@ -107,24 +138,11 @@ pub fn record_losses(
     started: &mut RecoveryResult,
     options: &RecoveryOptions,
 ) -> Result<(), ReadError> {
-    let counted = count_losses(original, started, options, &mut |_| {});
+    let scope = AssessmentScope::default();
+    let counted = visit_losses(original, started, options, scope, &mut drop, &mut drop);
     started.outcome.losses =
         counted.inspect_err(|error| record_read_error(&mut started.outcome, error))?;
     Ok(())
-}
-
-/// Returns the files of a large log that need not be searched for losses.
-fn files_skipped_in_loss_search(
-    store: &Store,
-    started: &RecoveryResult,
-    options: &RecoveryOptions,
-) -> Result<BTreeSet<StorePath>, ReadError> {
-    match input::model_for(store, options).impact_analyzer() {
-        Some(advisor) if started.outcome.has_large_log() => {
-            advisor.unaffected_files(store, started)
-        }
-        _ => Ok(BTreeSet::new()),
-    }
 }
 
 /// Returns the plans for a store, best first. `visit` receives the losses of `started`, the startup
@@ -244,8 +262,8 @@ fn forget_counts_on_full_disk(plan: &mut Plan) {
     }
 }
 
-/// Sets up the search for plans. Unless `scope` asks for the entire log, the search on a large
-/// store skips the files that `recovery` does not affect, and tests no other broker version.
+/// Sets up the search for plans. Without `whole_log`, it tests no other broker version on a store
+/// that has many files, or old files that `recovery` does not affect.
 fn prepare_search<'s>(
     store: &'s Store,
     recovery: &RecoveryResult,
@@ -256,8 +274,19 @@ fn prepare_search<'s>(
 ) -> Result<PlanSearch<'s>, ReadError> {
     let simulator = prepare_simulator(store, recovery, options, scope, progress)?;
     let broker_used = &recovery.outcome.broker;
-    let is_small = simulator.skipped_files.is_empty() && !recovery.outcome.has_many_files();
-    let is_thorough = scope.whole_log || is_small;
+    let has_few_files = !recovery.outcome.has_many_files();
+    let has_old_files = if scope.is_quick() {
+        !simulator.skipped_files.is_empty()
+    } else {
+        !(scope.quick().skipped_files(store, recovery, options)?).is_empty()
+    };
+    let is_thorough = scope.whole_log || has_few_files && !has_old_files;
+    let always_tests_second_crash = is_thorough || has_few_files && !scope.is_quick();
+    let version_conflict = if scope.is_quick() {
+        None
+    } else {
+        (simulator.broker).newer_format_in_old_files(store, &simulator.options)?
+    };
     let other_versions = if is_thorough {
         crate::lab::other_release_groups(store, options, broker_used)
             .iter()
@@ -272,11 +301,10 @@ fn prepare_search<'s>(
         simulator,
         other_versions,
         other_startups,
-        always_tests_second_crash: is_thorough,
+        always_tests_second_crash,
         seeks_faster_plan: scope.faster_plans,
-        counts_all_losses: scope.all_losses,
         last_startup: None,
-        version_conflict: None,
+        version_conflict,
         revealed: Vec::new(),
     })
 }
@@ -293,10 +321,7 @@ pub(super) fn prepare_simulator<'s>(
         options: options.pinned_to_version_of(&recovery.outcome),
         broker: input::model_for(store, options),
         time_ms: options.at.or(scope.now_ms),
-        skipped_files: match scope.whole_log {
-            true => BTreeSet::new(),
-            false => files_skipped_in_loss_search(store, recovery, options)?,
-        },
+        skipped_files: scope.skipped_files(store, recovery, options)?,
         progress,
         startup_count: 0,
         finishing: Vec::new(),

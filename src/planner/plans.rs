@@ -26,7 +26,6 @@ use crate::store::find::end_of_data;
 use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
 use std::iter::once;
-use std::mem::take;
 use std::rc::Rc;
 
 /// Returns the single repairs that a user can combine by hand.
@@ -97,22 +96,6 @@ fn count_unavoidable_losses(plan: &Plan, damaged: &[Loss], optional: &[Repair]) 
     destroyed.min(lost).saturating_sub(restorable)
 }
 
-/// Returns true if the lost message was stored in one of these log files.
-fn is_loss_in_files(loss: &Loss, store: &Store, files: &BTreeSet<StorePath>) -> bool {
-    // A destroyed message has only a log offset. The name of a log file is the offset at which it
-    // starts.
-    let last_end = || {
-        let last = files.last()?;
-        let start: i64 = last.name().parse().ok()?;
-        start.checked_add_unsigned(store.get(last)?.size())
-    };
-    let place = loss.place.as_ref();
-    place.is_some_and(|place| files.contains(&place.file))
-        || loss
-            .physical_offset
-            .is_some_and(|offset| last_end().is_some_and(|end| offset < end))
-}
-
 /// Until the optional repairs are known, every lost message counts as one that a repair could save.
 const NO_UNAVOIDABLE_LOSSES: u64 = 0;
 
@@ -128,9 +111,6 @@ pub(super) struct PlanSearch<'s> {
     /// another recovery.
     pub always_tests_second_crash: bool,
     pub seeks_faster_plan: bool,
-    /// Whether to count the unrepaired store's losses in all files of a large log; see
-    /// [`super::assessment::AssessmentScope::all_losses`].
-    pub counts_all_losses: bool,
     /// The repairs that were simulated last, with their startup. They are usually the best plan,
     /// whose verification needs that startup again.
     pub last_startup: Option<(Vec<Repair>, RecoveryResult)>,
@@ -256,8 +236,7 @@ impl PlanSearch<'_> {
     }
 
     /// Builds the plan without repairs from its startup, `recovery`, and tests it against a second
-    /// crash and the other broker versions. `visit` receives its losses. If one of them is in a
-    /// file that the search was going to skip, the later simulations skip no files.
+    /// crash and the other broker versions. `visit` receives its losses.
     fn evaluate_unrepaired(
         &mut self,
         recovery: &RecoveryResult,
@@ -266,25 +245,7 @@ impl PlanSearch<'_> {
         let simulator = &mut self.simulator;
         let store = simulator.original;
         let options = simulator.options.clone();
-        // To count all losses, this startup searches even the files that later simulations skip.
-        let mut skipped_later = if self.counts_all_losses {
-            take(&mut simulator.skipped_files)
-        } else {
-            BTreeSet::new()
-        };
-        let mut has_loss_in_skipped_file = false;
-        let mut unrepaired =
-            simulator.evaluate_startup(store, recovery, &options, &[], &mut |loss| {
-                if !has_loss_in_skipped_file && loss.fate.is_loss() {
-                    has_loss_in_skipped_file = is_loss_in_files(&loss, store, &skipped_later);
-                }
-                visit(loss);
-            })?;
-        // The repair simulations may skip those files only if they hold no loss. Otherwise every
-        // repair would seem to save that message.
-        if !has_loss_in_skipped_file {
-            simulator.skipped_files.append(&mut skipped_later);
-        }
+        let mut unrepaired = simulator.evaluate_startup(store, recovery, &options, &[], visit)?;
 
         let plan = &mut unrepaired.plan;
         let mut second_startup = None;

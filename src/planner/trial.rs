@@ -1,6 +1,6 @@
 //! Simulates one way to start a broker, and records its result as a [`Plan`].
 
-use super::assessment::visit_losses;
+use super::assessment::{AssessmentScope, visit_losses};
 use super::claims::judged_claims;
 use super::destruction::destruction_rules;
 use super::finishing::Finishing;
@@ -489,7 +489,8 @@ pub(super) fn list_truncation(
             tally.add(&loss);
             visit(loss);
         };
-        plan.expect.losses = visit_losses(store, recovery, options, visit, progress)?;
+        let scope = AssessmentScope::default();
+        plan.expect.losses = visit_losses(store, recovery, options, scope, visit, progress)?;
     }
     let problems = StartupProblems::list(outcome, plan, &[], tally, &[], &deletions);
     plan.problems = Some(problems);

@@ -139,7 +139,6 @@ impl PlanSearch<'_> {
             other_startups: StartupsByVersion::new(),
             always_tests_second_crash: self.always_tests_second_crash,
             seeks_faster_plan: false,
-            counts_all_losses: false,
             last_startup: None,
             version_conflict: None,
             revealed: Vec::new(),

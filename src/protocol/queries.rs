@@ -109,6 +109,11 @@ pub enum Question {
     /// Like [`Self::Plans`], for a store that is about to be started: retention is simulated for
     /// the current time.
     PlansNow,
+    /// Like [`Self::Plans`] or [`Self::PlansNow`], without the files of a large log that the
+    /// startup does not affect.
+    QuickPlans { is_now: bool },
+    /// Like [`Self::Cluster`], without those files.
+    QuickCluster(Box<RecoveryOptions>),
     /// Returns the individual repairs that the user can combine.
     Remedies,
     /// Renders a repair plan as a shell script. All files are read to compute their checksums.
@@ -232,6 +237,7 @@ impl Question {
             | Self::OtherNode { .. }
             | Self::Replicas
             | Self::Cluster(_)
+            | Self::QuickCluster(_)
             | Self::ClusterReport { .. }
             | Self::Figure { .. }
             | Self::WhatIf(_)
@@ -254,6 +260,7 @@ impl Question {
             // repair plans and the file contents.
             Self::Plans
             | Self::PlansNow
+            | Self::QuickPlans { .. }
             | Self::Positions
             | Self::Remedies
             | Self::Script { .. }
@@ -315,6 +322,10 @@ pub enum Answer {
     Matrix(Vec<matrix::TestedRelease>),
     Beside(Result<Box<RecoveryComparison>, String>),
     Plans(Result<Vec<Plan>, String>),
+    /// It is `None` if there is no quicker answer than [`Self::Plans`].
+    QuickPlans(Option<Vec<Plan>>),
+    /// The flag is true if files were left unread.
+    QuickReplicas(Result<(Box<ReplicaComparison>, bool), Explanation>),
     Remedies(Result<Vec<Repair>, String>),
     /// The script, and the download URL of its .zip file.
     Script(Result<(Script, String), String>),

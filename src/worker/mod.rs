@@ -19,9 +19,9 @@ mod losses;
 mod session;
 mod verify;
 
-use crate::analysis::nodes_in_input::compare_nodes_in;
+use crate::analysis::nodes_in_input::{compare_nodes_in, compare_nodes_quickly_in};
 use crate::analysis::summary_files::summary_files;
-use crate::broker::{RecoveryOptions, RecoveryResult};
+use crate::broker::RecoveryOptions;
 use crate::course::simulation::simulate_figure;
 use crate::input::OpenedStore;
 
@@ -243,11 +243,15 @@ impl<H: WorkerHost> RequestHandler<H> {
         match question {
             // These simulate further recoveries, or read entire files.
             Question::Beside(_)
-            | Question::Plans
-            | Question::PlansNow
+            | Question::QuickPlans { .. }
             | Question::Remedies
             | Question::Script { .. }
             | Question::Archive { .. } => self.host.prefetch_input_files(),
+            // The count and the picture must agree with the plans.
+            Question::Plans | Question::PlansNow => {
+                self.host.prefetch_input_files();
+                self.count_and_send_losses();
+            }
             Question::Losses { .. } | Question::LostTopics | Question::LossLines { .. } => {
                 self.count_and_send_losses();
             }
@@ -279,6 +283,11 @@ impl<H: WorkerHost> RequestHandler<H> {
                 self.compare_replicas(open.unwrap_or_default(), &mut report_progress)?
             }
             Question::Cluster(options) => self.compare_replicas(*options, &mut report_progress)?,
+            Question::QuickCluster(options) => {
+                let (files, options) = (self.input_files()?, self.options_of_nodes(*options));
+                let answer = compare_nodes_quickly_in(files, &options, &mut report_progress);
+                Answer::QuickReplicas(answer.map(|(nodes, is_quick)| (Box::new(nodes), is_quick)))
+            }
             Question::ClusterReport {
                 comparison,
                 options,
@@ -327,20 +336,25 @@ impl<H: WorkerHost> RequestHandler<H> {
         Ok(Answer::OtherNode(comparison.map(Box::new)))
     }
 
-    /// Compares all nodes in the input. Each has its own settings file, so only the version and the
-    /// startup time are taken from `asked`.
+    /// Compares all nodes in the input.
     fn compare_replicas(
         &self,
         asked: RecoveryOptions,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Answer, WorkerError> {
-        let options = RecoveryOptions {
+        let options = self.options_of_nodes(asked);
+        let comparison = compare_nodes_in(self.input_files()?, &options, progress);
+        Ok(Answer::Replicas(comparison.map(Box::new)))
+    }
+
+    /// Each node has its own settings file, so only the version and the startup time are taken from
+    /// `asked`.
+    fn options_of_nodes(&self, asked: RecoveryOptions) -> RecoveryOptions {
+        RecoveryOptions {
             release: asked.release,
             at: asked.at.or(Some(self.host.now_ms())),
             ..RecoveryOptions::default()
-        };
-        let comparison = compare_nodes_in(self.input_files()?, &options, progress);
-        Ok(Answer::Replicas(comparison.map(Box::new)))
+        }
     }
 
     /// Returns the open store. If none is open, opens the best candidate among the input files.
@@ -420,12 +434,10 @@ impl<H: WorkerHost> RequestHandler<H> {
         let mut report_progress = throttled_progress(self.host.clone(), progress_response);
         self.session_mut()?.analysis.restart(options);
         self.send_startup_preview()?;
-        let recovery = self.recover_and_send_outcome(&mut report_progress)?;
-        if recovery.outcome.has_large_log() {
-            // A large log is read in full only when the user opens the list of losses.
-            let (losses, sentence) = self
-                .session_mut()?
-                .count_losses_skipping_unaffected_files(&mut report_progress);
+        self.recover_and_send_outcome(&mut report_progress)?;
+        let session = self.session_mut()?;
+        if session.begin_quickly(&mut report_progress) {
+            let (losses, sentence) = session.count_losses_in_scope(&mut report_progress);
             self.send_losses(losses, sentence);
         } else {
             self.count_and_send_losses();
@@ -451,7 +463,7 @@ impl<H: WorkerHost> RequestHandler<H> {
     fn recover_and_send_outcome(
         &mut self,
         progress: &mut dyn FnMut(Progress),
-    ) -> Result<Rc<RecoveryResult>, WorkerError> {
+    ) -> Result<(), WorkerError> {
         let startup = self.session_mut()?.analysis.startup(progress);
         let recovery = Rc::clone(startup?);
         let mut outcome = recovery.outcome.clone();
@@ -459,7 +471,7 @@ impl<H: WorkerHost> RequestHandler<H> {
         text::fill_sentences(&mut outcome);
         self.send_outcome(&outcome);
         self.session_mut()?.set_own_recovery(&recovery, outcome);
-        Ok(recovery)
+        Ok(())
     }
 
     /// Sends a recovery result in chunks, and then tells the page that it is complete.

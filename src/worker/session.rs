@@ -20,7 +20,7 @@ use crate::model::result::outcome::StageName;
 use crate::model::result::plan::{ExpectedPlanResult, Plan};
 use crate::model::{Location, Outcome, Progress};
 use crate::planner;
-use crate::planner::assessment::{AssessmentScope, visit_losses};
+use crate::planner::assessment::AssessmentScope;
 use crate::protocol::{Answer, Question};
 use crate::report::script::{self, Script};
 use crate::report::{self, Figure, ReportOptions};
@@ -166,23 +166,32 @@ impl StoreSession {
         Some(self.update_outcome_with_losses(losses))
     }
 
-    /// Counts the lost messages only in the files that startup affects. The rest of a large log is
-    /// read when the user opens the list of losses.
-    pub fn count_losses_skipping_unaffected_files(
+    /// Leaves out the old files of a large log until a question needs them, and returns true if
+    /// there are any. An edited store gets no plans, which would have those files read.
+    pub fn begin_quickly(&mut self, progress: &mut dyn FnMut(Progress)) -> bool {
+        let is_quick =
+            self.analysis.options().has_no_store_edits() && self.analysis.can_skip_files(progress);
+        self.analysis = self.analysis.with_quick(is_quick);
+        is_quick
+    }
+
+    /// Returns the scope for a question that does not end a quick analysis.
+    fn current_scope(&self) -> AssessmentScope {
+        AssessmentScope {
+            all_losses: !self.analysis.is_quick(),
+            ..AssessmentScope::default()
+        }
+    }
+
+    /// Counts the lost messages in the files that the analysis includes so far.
+    pub fn count_losses_in_scope(
         &mut self,
         progress: &mut dyn FnMut(Progress),
     ) -> (Option<LossCount>, String) {
         let mut lost = LossTable::default();
         let count = |started: &Rc<RecoveryResult>| {
             let visit = &mut |loss| lost.add(&loss, &started.outcome.map.clock);
-            visit_losses(
-                self.analysis.baseline(),
-                started,
-                self.analysis.options(),
-                visit,
-                progress,
-            )
-            .ok()?
+            self.analysis.visit_losses(started, visit, progress).ok()?
         };
         let losses = self.analysis.known_startup().and_then(count);
         self.lost = self.with_damage(lost);
@@ -211,16 +220,41 @@ impl StoreSession {
         (losses, sentence)
     }
 
-    /// Searches for repair plans. They assume a startup at `now_ms` if the options give no time.
+    /// Searches all of the log for repair plans. They assume a startup at `now_ms` if the options
+    /// give no time.
     fn plans(
         &mut self,
+        now_ms: Option<i64>,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Vec<Plan>, WorkerError> {
+        self.repaired
+            .take_if(|repaired| repaired.analysis.is_quick());
+        self.plans_in(AssessmentScope::default(), now_ms, progress)
+    }
+
+    /// Like [`Self::plans`], without the old files. Returns `None` if there are none, or on an
+    /// error, which the complete search will report.
+    fn quick_plans(
+        &mut self,
+        now_ms: Option<i64>,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Option<Vec<Plan>> {
+        if !self.analysis.is_quick() {
+            return None;
+        }
+        self.plans_in(self.current_scope(), now_ms, progress).ok()
+    }
+
+    fn plans_in(
+        &mut self,
+        scope: AssessmentScope,
         now_ms: Option<i64>,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Vec<Plan>, WorkerError> {
         self.analysis.set_scope(AssessmentScope {
             faster_plans: true,
             now_ms,
-            ..AssessmentScope::default()
+            ..scope
         });
         Ok(self.analysis.plans(progress)?.to_vec())
     }
@@ -314,6 +348,9 @@ impl StoreSession {
             }
             Question::Plans => Answer::Plans(for_page(self.plans(None, progress))),
             Question::PlansNow => Answer::Plans(for_page(self.plans(Some(now_ms), progress))),
+            Question::QuickPlans { is_now } => {
+                Answer::QuickPlans(self.quick_plans(is_now.then_some(now_ms), progress))
+            }
             Question::Remedies => self.list_repairs(progress)?,
             other => self.answer_export_or_browse(other, now_ms, download, progress)?,
         })
@@ -399,7 +436,7 @@ impl StoreSession {
     /// Like the plans and the report, this uses the time of the options. A store that was opened
     /// without one, such as a sample, has not aged since its last write.
     fn resume_offsets(&mut self, progress: &mut dyn FnMut(Progress)) -> Answer {
-        self.analysis.set_scope(AssessmentScope::default());
+        self.analysis.set_scope(self.current_scope());
         let offsets = self.analysis.consumer_offsets(progress).cloned();
         Answer::Positions(offsets.map(Box::new).map_err(|error| error.to_string()))
     }
@@ -522,7 +559,7 @@ impl StoreSession {
         let recovery = Rc::clone(analysis.startup(progress)?);
         let mut session = Self::new(analysis.store().clone(), analysis, Cache::default());
         session.set_own_recovery(&recovery, recovery.outcome.clone());
-        session.count_losses_skipping_unaffected_files(progress);
+        session.count_losses_in_scope(progress);
         Ok(self.repaired.insert(Box::new(session)))
     }
 

@@ -67,8 +67,10 @@ pub struct Args {
     pub repair_mode: Mode,
     pub repairs_all_nodes: bool,
     pub nodes: NodeOptions,
-    /// With `--full`: search the entire log for lost messages, even if the log is very large.
-    pub scans_entire_log: bool,
+    /// With `--full`: see [`AssessmentScope::whole_log`].
+    pub is_full: bool,
+    /// With `--quick`, and for `guard`: of a large log, read only what the startup affects.
+    pub is_quick: bool,
     /// With `plan`: the speed of the broker's disk in MB/s.
     pub disk_speed: u64,
     /// With `recover --json`: include the broker's in-memory state.
@@ -112,8 +114,9 @@ impl Args {
     /// them, so they give the same advice.
     pub fn assessment_scope(&self) -> AssessmentScope {
         AssessmentScope {
-            whole_log: self.scans_entire_log,
-            all_losses: self.command == Command::Check,
+            whole_log: self.is_full,
+            // `check` reads every file anyway.
+            all_losses: !self.is_quick || self.command == Command::Check,
             // `--plan` counts the plans as `plan` lists them.
             faster_plans: self.command == Command::Plan
                 || self.chooses_plan() && self.plan_number.is_some(),
@@ -414,6 +417,9 @@ fn build_args(
     if given.has(flags::WITH) && spec.command != Command::Compare {
         return Err("--with is for compare".to_owned());
     }
+    if given.has(flags::QUICK) && given.has(flags::FULL) {
+        return Err("give only one of --quick and --full".to_owned());
+    }
     let (left, right) = parse_comparison_options(&given.0)?;
     note_ignored_options(spec, &given);
     let repair_mode = Mode::parse(|name| given.value_for(spec, name))?;
@@ -470,7 +476,8 @@ fn build_args(
         repair_mode,
         repairs_all_nodes,
         nodes,
-        scans_entire_log: given.has(flags::FULL),
+        is_full: given.value_for(spec, flags::FULL).is_some(),
+        is_quick: given.value_for(spec, flags::QUICK).is_some() || spec.command == Command::Guard,
         disk_speed: given
             .parse(flags::SPEED, parse_speed)?
             .unwrap_or(startup_time::DEFAULT_DISK_SPEED),

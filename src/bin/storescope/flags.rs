@@ -29,6 +29,7 @@ pub const NO_REDACT: &str = "no-redact";
 pub const OUTPUT: &str = "output";
 pub const PLAN: &str = "plan";
 pub const PORT: &str = "port";
+pub const QUICK: &str = "quick";
 pub const READER: &str = "reader";
 pub const REPAIR: &str = "repair";
 pub const REMOTE_PROGRAM: &str = "remote-program";

@@ -75,6 +75,7 @@ pub const COMMANDS: [CommandSpec; 16] = [
             flags::JSON,
             flags::STATE,
             flags::COMMANDS,
+            flags::QUICK,
             flags::FULL,
             flags::LANGUAGE,
             flags::OUTPUT,
@@ -114,6 +115,7 @@ a broker's log, or the arguments are wrong.",
             flags::SH,
             flags::PLAN,
             flags::SPEED,
+            flags::QUICK,
             flags::FULL,
             flags::LANGUAGE,
             flags::OUTPUT,
@@ -150,6 +152,7 @@ does not start; 3 the store could not be read, or the arguments are wrong.",
             flags::VERBOSE,
             flags::PLAN,
             flags::JSON,
+            flags::QUICK,
             flags::FULL,
             flags::LANGUAGE,
         ],
@@ -208,6 +211,7 @@ back.",
             flags::USER_MESSAGES,
             flags::AFTER_REPAIR,
             flags::PLAN,
+            flags::QUICK,
             flags::FULL,
             flags::LANGUAGE,
             flags::OUTPUT,
@@ -234,6 +238,7 @@ not be read, or the arguments are wrong.",
             flags::ZNODES,
             flags::AFTER_REPAIR,
             flags::PLAN,
+            flags::QUICK,
             flags::FULL,
             flags::FILTER,
             flags::JSON,
@@ -259,6 +264,7 @@ start; 3 the store could not be read, or the arguments are wrong.",
             flags::RSH,
             flags::REMOTE_PROGRAM,
             flags::TIMEOUT,
+            flags::QUICK,
             flags::FULL,
             flags::VERBOSE,
             flags::JSON,
@@ -282,7 +288,7 @@ done first; 3 a store could not be read, or the arguments are wrong.",
         group: "Share",
         about: "Write a small file that stands for this node in `replicas`",
         paths: "PATH... -o FILE",
-        options: &[flags::FULL, flags::LANGUAGE, flags::OUTPUT],
+        options: &[flags::QUICK, flags::FULL, flags::LANGUAGE, flags::OUTPUT],
         details: "\
 Example:
   storescope summary /data/store -o node1.summary
@@ -295,7 +301,7 @@ The file has the names of topics and groups, but no keys or bodies.",
         group: "Diagnose",
         about: "Show where each consumer group resumes, or compare two nodes",
         paths: "PATH [PATH]...",
-        options: &[flags::JSON, flags::LANGUAGE, flags::OUTPUT],
+        options: &[flags::JSON, flags::QUICK, flags::LANGUAGE, flags::OUTPUT],
         details: "\
 Examples:
   storescope offsets /data/store
@@ -312,7 +318,7 @@ start; 3 the store could not be read, or the arguments are wrong.",
         group: "Diagnose",
         about: "Find damage and inconsistencies, including those that recovery ignores",
         paths: "PATH...",
-        options: &[flags::VERBOSE, flags::JSON, flags::FULL, flags::LANGUAGE, flags::OUTPUT],
+        options: &[flags::VERBOSE, flags::JSON, flags::QUICK, flags::FULL, flags::LANGUAGE, flags::OUTPUT],
         details: "\
 Example:
   storescope check /data/store
@@ -365,6 +371,7 @@ the arguments are wrong.",
             flags::LANGUAGE,
             flags::NO_REDACT,
             flags::WORDS,
+            flags::QUICK,
             flags::FULL,
             flags::GONE,
             flags::RSH,
@@ -384,7 +391,7 @@ The exit status is that of `recover`, or for several nodes that of `replicas`.",
         group: "Share",
         about: "Save the analysis in one small .zip or .html that opens like the store",
         paths: "PATH... -o FILE",
-        options: &[flags::OUTPUT, flags::NO_REDACT, flags::FULL],
+        options: &[flags::OUTPUT, flags::NO_REDACT, flags::QUICK, flags::FULL],
         details: "\
 Example:
   storescope capsule /data/store -o case.zip
@@ -409,7 +416,7 @@ Several nodes are named as for `replicas`.",
 ];
 
 /// Each option's name, the name of its value if it takes one, and its help.
-pub const OPTIONS: [(&str, Option<&str>, &str); 50] = [
+pub const OPTIONS: [(&str, Option<&str>, &str); 51] = [
     (flags::VERBOSE, None, "Also print every finding"),
     (flags::JSON, None, "Print JSON"),
     (
@@ -581,9 +588,14 @@ pub const OPTIONS: [(&str, Option<&str>, &str); 50] = [
     // This option is internal: `open` and `guard` pass it to their child processes.
     (flags::READER, None, ""),
     (
+        flags::QUICK,
+        None,
+        "For the advice on a log over 2 GiB, read only the files that startup affects",
+    ),
+    (
         flags::FULL,
         None,
-        "Search all of a log over 2 GiB, not only what startup affects",
+        "For a log over 2 GiB, also try other versions, and add the check and checksums to a report",
     ),
     (
         flags::LANGUAGE,

@@ -74,7 +74,7 @@ pub fn open_with_other_nodes(args: &mut Args) -> Result<(Analysis, OtherNodes), 
 }
 
 /// Returns how a suggested command names the store of `args`.
-fn invocation(args: &Args, opened: &OpenedStore) -> Invocation {
+pub fn invocation(args: &Args, opened: &OpenedStore) -> Invocation {
     // A pipe cannot be read a second time, and a capsule is not the store.
     let name = |path: &PathBuf| match is_stream(path) || opened.capsule.is_some() {
         true => Invocation::PLACEHOLDER.to_owned(),
@@ -92,7 +92,8 @@ fn invocation(args: &Args, opened: &OpenedStore) -> Invocation {
         is_named_by_settings: names_the_store(&args.store_options, &args.paths),
         may_gain_directories: has_misplaced_log(opened)
             || (args.host.as_ref()).is_some_and(|host| host.paths().len() > args.paths.len()),
-        scans_entire_log: args.scans_entire_log,
+        is_full: args.is_full,
+        is_quick: args.is_quick,
         is_archived: opened.capsule.is_none() && args.paths.iter().all(|path| path.is_file()),
         undo_file: undo_path::for_store(args),
     }

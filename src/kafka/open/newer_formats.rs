@@ -30,11 +30,32 @@ pub(crate) fn find_newer_format(
     // The default options select the newest release, which reads every format.
     let mut segments = list_segment_files(store, &RecoveryOptions::default());
     if store.bytes() > LARGE_LOG_BYTES {
-        // A partition's last segment has its newest formats.
+        // A partition's last segment usually has its newest formats, and a startup must be quick.
         segments.reverse();
         segments.dedup_by_key(|segment| segment.path.parent());
     }
-    for segment in &segments {
+    first_newer_batch(&segments, release)
+}
+
+/// Searches the segments of a large log that [`find_newer_format`] leaves out.
+pub(crate) fn find_newer_format_in_old_segments(
+    store: &Store,
+    release: &Release,
+) -> Result<Option<NewerFormat>, ReadError> {
+    if release.is_since(NEWEST_BATCH_FORMAT) || store.bytes() <= LARGE_LOG_BYTES {
+        return Ok(None);
+    }
+    first_newer_batch(
+        &list_segment_files(store, &RecoveryOptions::default()),
+        release,
+    )
+}
+
+fn first_newer_batch(
+    segments: &[SegmentFile<'_>],
+    release: &Release,
+) -> Result<Option<NewerFormat>, ReadError> {
+    for segment in segments {
         if let Some(format) = newer_batch(segment, release)? {
             return Ok(Some(format));
         }

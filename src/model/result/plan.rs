@@ -272,6 +272,12 @@ impl Plan {
         plans.iter().find(|plan| plan.is_unrepaired())
     }
 
+    /// Returns the size of the log files that the search for `plans` has not read.
+    #[doc(hidden)]
+    pub fn unread_bytes(plans: &[Self]) -> u64 {
+        Self::unrepaired(plans).map_or(0, |plan| plan.expect.unexamined_bytes)
+    }
+
     pub(crate) fn unrepaired_mut(plans: &mut [Self]) -> Option<&mut Self> {
         plans.iter_mut().find(|plan| plan.is_unrepaired())
     }

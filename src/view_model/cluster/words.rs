@@ -135,7 +135,26 @@ impl ClusterWords<'_> {
             facts.extend(facts! { exported = exported });
         }
         facts.extend(self.own_harm().into_iter().flatten());
-        self.sentence(key, facts)
+        let Some(unread) = self.unread() else {
+            return self.sentence(key, facts);
+        };
+        // These headlines vouch for entire copies.
+        let key = match key {
+            keys::CLUSTER_HEAD_ABSENT => keys::UNREAD_NODES_ABSENT,
+            keys::CLUSTER_HEAD_LAGGING | keys::CLUSTER_HEAD_OLD_FORK => keys::UNREAD_NODES_START,
+            keys::CLUSTER_HEAD_REMAINING => keys::UNREAD_NODES_REMAINING,
+            keys::REPLICAS_SAME | keys::REPLICAS_SAME_WHERE_SHARED => keys::UNREAD_NODES_AGREE,
+            key => key,
+        };
+        self.sentence(key, facts).then(unread)
+    }
+
+    /// Says how much a quick comparison has left out, if anything.
+    pub fn unread(&self) -> Option<Sentence> {
+        let logs = &self.diagnosis.comparison.logs;
+        logs.iter().find_map(|log| log.compared_from)?;
+        let facts = facts! {};
+        Some(self.language.sentence(keys::UNREAD_NODES, &facts))
     }
 
     /// Returns the values `harm` and `harmed` of the worst problem that nodes have by themselves.
@@ -312,10 +331,6 @@ impl ClusterWords<'_> {
             (
                 keys::REPLICAS_UNCOMPARED,
                 self.list(comparison.uncompared_logs()),
-            ),
-            (
-                keys::CLUSTER_NOTE_PARTIAL,
-                logs(|log| log.compared_from.is_some()),
             ),
             (
                 keys::CLUSTER_NOTE_COMPACTED,

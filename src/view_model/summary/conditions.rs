@@ -39,10 +39,6 @@ pub(super) fn advice_conditions(
         };
         conditions.extend(conditions_except(plan, language, is_said));
         conditions.extend(price);
-        if plan.expect.unexamined_bytes > 0 {
-            let facts = facts! { bytes = plan.expect.unexamined_bytes };
-            conditions.push(context.sentence(keys::ADVICE_UNEXAMINED, &facts));
-        }
     }
     conditions.extend(other_repairs(context));
     conditions.extend(basis::disk_caveat(context));

@@ -10,6 +10,7 @@ use crate::model::harm::Harm;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::losses::LossCount;
 use crate::model::result::outcome::EndKind;
+use crate::model::result::plan::Plan;
 use crate::model::result::problem::{CauseKind, Problem};
 use crate::view_model::Tone;
 use crate::view_model::results::verdict::unchecked_parts;
@@ -21,7 +22,16 @@ pub(super) fn headline(context: &SummaryContext<'_>) -> (Tone, Sentence) {
     if repairs_before_start(context) && !leads_with_repair(context) && !names_steps {
         headline = headline.then(context.text(keys::SUMMARY_REPAIR_FIRST));
     }
-    (tone, headline.then(earlier_loss(context)))
+    let headline = headline.then(earlier_loss(context));
+    (tone, headline.then(unread_files(context)))
+}
+
+/// Says how much of the log a quick analysis has not read, if anything.
+pub(super) fn unread_files(context: &SummaryContext<'_>) -> Sentence {
+    match Plan::unread_bytes(context.plans) {
+        0 => Sentence::default(),
+        bytes => context.sentence(keys::UNREAD_FILES, &facts! { bytes = bytes }),
+    }
 }
 
 /// Returns the words with which `headline` gives the action, unless a finding words it differently.
@@ -129,7 +139,10 @@ fn action_and_reason(context: &SummaryContext<'_>) -> (Tone, Sentence) {
             ),
         ),
         Headline::Start(_) if leads_with_repair(context) => {
-            let headline = context.text(keys::SUMMARY_REPAIR_THEN_START);
+            let headline = context.text(match Plan::unread_bytes(context.plans) {
+                0 => keys::SUMMARY_REPAIR_THEN_START,
+                _ => keys::UNREAD_REPAIR_THEN_START,
+            });
             (Tone::Trusted, headline.then(harm_without_steps(context)))
         }
         Headline::Start(_)
@@ -159,7 +172,7 @@ fn action_and_reason(context: &SummaryContext<'_>) -> (Tone, Sentence) {
         ),
         Headline::AllClear(proof) => all_clear_headline(context, proof),
         Headline::Start(Objection::Precaution) => (Tone::Trusted, precaution_headline(context)),
-        Headline::Start(objection @ Objection::Expiry(_)) => (
+        Headline::Start(objection @ (Objection::Expiry(_) | Objection::Unread)) => (
             Tone::Trusted,
             start_headline(context, objection).then(harm_without_steps(context)),
         ),
@@ -311,6 +324,7 @@ fn start_headline(context: &SummaryContext<'_>, objection: &Objection) -> Senten
         }
         Objection::Precaution => precaution_headline(context),
         Objection::Expiry(files) => context.count_sentence(keys::SUMMARY_START_EXPIRY, files),
+        Objection::Unread => context.text(keys::UNREAD_START),
         Objection::NoLog => context.text(keys::SUMMARY_START_NO_LOG),
         Objection::Unsimulated => context.text(keys::SUMMARY_START_UNSIMULATED),
         Objection::Condition => context.text(keys::SUMMARY_START_CONDITION),

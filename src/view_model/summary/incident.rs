@@ -3,7 +3,7 @@
 
 use super::cause::describe_cause;
 use super::conditions::price_of_repair;
-use super::headline::{earlier_loss, further_harms};
+use super::headline::{earlier_loss, further_harms, unread_files};
 use super::problems::ListedCause;
 use super::steps::{describe_steps, leaves_only_consumed_losses};
 use super::{
@@ -22,6 +22,7 @@ use crate::model::harm::Harm;
 use crate::model::ids;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::outcome::EndKind;
+use crate::model::result::plan::Plan;
 use crate::model::result::problem::{Origin, Remedy, hidden_losses};
 use std::slice;
 
@@ -72,7 +73,9 @@ impl Diagnosed<'_> {
         let harms = harm_clauses(context);
         let incident = Incident {
             cause: cause(context, &summary.causes),
-            harm: harm(context, &harms).then(earlier_loss_beside_cause(context)),
+            harm: harm(context, &harms)
+                .then(earlier_loss_beside_cause(context))
+                .then(unread_files(context)),
             remedy: remedy(context),
             assumptions: basis::assumptions(context),
             uncounted_harms: uncounted::of_causes(context, FindingText::HarmLabel)
@@ -98,6 +101,7 @@ impl Diagnosed<'_> {
             saved_messages: self.diagnosis.saved_messages(),
             has_earlier_loss: opens_with_earlier_loss(context),
             loses_nothing: harms.is_empty()
+                && Plan::unread_bytes(self.plans) == 0
                 && self.diagnosis.action() == AdvisedAction::Start
                 && !self.diagnosis.problems().iter().any(Problem::is_cause),
             worst_harm: Some(
@@ -193,6 +197,9 @@ fn cause(context: &SummaryContext<'_>, listed: &[ListedCause]) -> Sentence {
         ) =>
         {
             context.sentence(keys::INCIDENT_CAUSE_NO_LOG, &facts)
+        }
+        None if Plan::unread_bytes(context.plans) > 0 => {
+            context.sentence(keys::INCIDENT_CAUSE_UNKNOWN, &facts)
         }
         None => context.sentence(keys::INCIDENT_CAUSE_NONE, &facts),
     }
@@ -331,6 +338,7 @@ fn harm(context: &SummaryContext<'_>, harms: &[(Harm, String)]) -> Sentence {
         _ if is_uncertain || diagnosis.as_it_is().is_none() => keys::INCIDENT_UNKNOWN,
         _ if torn_bytes > 0 => keys::INCIDENT_TORN,
         _ if diagnosis.action() != AdvisedAction::Start => keys::INCIDENT_UNKNOWN,
+        _ if Plan::unread_bytes(context.plans) > 0 => keys::UNREAD_INCIDENT,
         _ => keys::INCIDENT_LOSES_NONE,
     };
     let clauses = harms.iter().map(|(_, clause)| clause.clone());

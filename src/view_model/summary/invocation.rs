@@ -23,7 +23,9 @@ pub struct Invocation {
     /// The options that describe the store, such as `--broker`, with their values.
     pub options: Vec<(String, String)>,
     /// True if the analysis had `--full`.
-    pub scans_entire_log: bool,
+    pub is_full: bool,
+    /// True if the analysis had `--quick`.
+    pub is_quick: bool,
     /// True if only a copy of the store can be repaired.
     pub is_archived: bool,
     pub undo_file: String,
@@ -39,7 +41,8 @@ impl Default for Invocation {
             paths: vec![Self::PLACEHOLDER.to_owned()],
             other_stores: Vec::new(),
             options: Vec::new(),
-            scans_entire_log: false,
+            is_full: false,
+            is_quick: false,
             is_archived: false,
             is_named_by_settings: false,
             may_gain_directories: false,
@@ -67,8 +70,11 @@ impl Invocation {
         );
         let options = self.options.iter();
         words.extend(options.map(|(option, value)| format!("{option} {}", shell_word(value))));
-        if self.scans_entire_log && (plans || ["check", "recover"].contains(&name)) {
+        if self.is_full && (plans || ["check", "recover"].contains(&name)) {
             words.push("--full".to_owned());
+        }
+        if self.is_quick {
+            words.push("--quick".to_owned());
         }
         words.extend(
             arguments

@@ -1,5 +1,6 @@
 //! The headline for a part of a RocketMQ store, which says first what recovery does with it.
 
+use super::headline::unread_files;
 use super::{Diagnosed, Invocation, Summary, SummaryContext};
 use crate::advice::{Headline, Objection};
 use crate::facts;
@@ -35,7 +36,7 @@ impl Diagnosed<'_> {
         };
         Summary {
             tone,
-            headline: describe_truncation(&context).then(caveat),
+            headline: (describe_truncation(&context).then(caveat)).then(unread_files(&context)),
             lead: "",
             ..summary
         }
@@ -46,7 +47,8 @@ fn only_files_are_in_doubt(context: &SummaryContext<'_>) -> bool {
     let diagnosis = context.diagnosis;
     let applies = match diagnosis.headline() {
         Headline::NoAdvice => diagnosis.limits().all(|it| it.has_cure(Cure::ProvideFiles)),
-        Headline::AllClear(_) | Headline::Start(Objection::AbsentFiles | Objection::Expiry(_)) => {
+        Headline::AllClear(_)
+        | Headline::Start(Objection::AbsentFiles | Objection::Expiry(_) | Objection::Unread) => {
             context.lost_user_message_count() == 0 && context.applied_plan().is_none()
         }
         _ => false,

@@ -17,7 +17,7 @@ impl Summary {
     pub fn in_the_past(
         mut self,
         outcome: &Outcome,
-        _plans: Option<&[Plan]>,
+        plans: Option<&[Plan]>,
         language: Language,
     ) -> Self {
         let Some(time) = outcome
@@ -40,6 +40,10 @@ impl Summary {
             .extend(facts! { time = language.time_in_seconds(time), problems = self.causes.len() });
         self.headline =
             language.sentence(&broker_specific_text_key(outcome, key, language), &facts);
+        if let bytes @ 1.. = Plan::unread_bytes(plans.unwrap_or_default()) {
+            let unread = language.sentence(keys::UNREAD_FILES, &facts! { bytes = bytes });
+            self.headline = self.headline.then(unread);
+        }
         self.lead = "";
         if matches!(self.tone, Tone::Verified | Tone::Trusted) {
             self.tone = Tone::Plain;

@@ -373,8 +373,9 @@ impl StepWords<'_> {
                     (context.lost_user_message_count()).saturating_sub(diagnosis.saved_messages());
                 let lost = ledger.total.lost().max(unsaved);
                 let mut questions = diagnosis.questions().iter();
-                if lost == 0 && questions.any(|it| it.assumption == Assumption::Files) {
-                    // No count includes the messages in absent files.
+                let lacks_files = questions.any(|it| it.assumption == Assumption::Files);
+                if lost == 0 && (lacks_files || Plan::unread_bytes(context.plans) > 0) {
+                    // No count includes the messages in absent or unread files.
                     return step;
                 }
                 let key = if lost == 0 {

@@ -82,6 +82,7 @@ pub fn pack_and_write(
     let capsule_file = OutputFile::new_outside_stores(&args.paths, output)?;
     let names_file = OutputFile::new_outside_stores(&args.paths, &names_file_path(output))?;
     let now = now_ms().ok_or("the system clock is set to a time before 1970")?;
+    super::quick::show_for_store(args, &analysis);
     let (capsule, outcome) = with_read_progress(|progress| {
         let capsule = analysis.capsule(args.unredacted, now, progress)?;
         Ok((capsule, analysis.outcome(progress)?))

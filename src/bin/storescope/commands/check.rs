@@ -1,6 +1,6 @@
 //! The `check` command finds damage and inconsistencies, including those that recovery ignores.
 
-use super::screen;
+use super::{quick, screen};
 use crate::args::Args;
 use crate::exit::usage_error;
 use crate::input::note_ignored_input;
@@ -13,6 +13,7 @@ use storescope::view_model::text;
 
 /// Checks the store and prints the findings together with the advice.
 pub fn run(args: &Args, analysis: Analysis) -> ExitCode {
+    quick::show_for_store(args, &analysis);
     let result = with_read_progress(|progress| {
         let report = analysis.check(progress)?;
         analysis.outcome(progress).map(|outcome| (report, outcome))

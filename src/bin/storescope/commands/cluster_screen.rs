@@ -55,7 +55,8 @@ pub fn invocation<'n>(args: &Args, names: impl Iterator<Item = &'n str>) -> Invo
             .map(|[option, value]| (option, value))
             .chain(args.nodes.typed.clone())
             .collect(),
-        scans_entire_log: args.scans_entire_log,
+        is_full: args.is_full,
+        is_quick: args.is_quick,
         undo_file: undo_path::for_nodes(args),
         ..Invocation::default()
     }

@@ -12,6 +12,7 @@ pub mod guard;
 pub mod losses;
 pub mod offsets;
 pub mod plan;
+pub mod quick;
 pub mod recover;
 pub mod recovery;
 pub mod repair;

@@ -66,6 +66,11 @@ pub fn compare_nodes(args: &Args, other_path: &Path) -> ExitCode {
         ));
         None
     });
+    if let Some(unread) =
+        (logs.as_ref()).and_then(|logs| ClusterScreen::new(args, logs).words().unread())
+    {
+        queue_note(&unread.to_string());
+    }
     let differing_logs = logs.as_ref().filter(|logs| logs.differs_in_content());
     let lines = if args.json {
         vec![comparison_json(args, &comparison, logs.as_ref()).to_string()]

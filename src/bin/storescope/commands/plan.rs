@@ -30,6 +30,7 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
     if args.json && args.as_script {
         return usage_error("give either --json or --sh");
     }
+    super::quick::show_for_store(args, analysis);
     let plans = match with_read_progress(|progress| analysis.plans(progress)) {
         Ok(plans) => plans,
         Err(error) => return simulation_failed(&error),

@@ -1,6 +1,6 @@
 //! The `recover` command says whether to start the broker, what it would lose, and why.
 
-use super::screen;
+use super::{quick, screen};
 use crate::args::Args;
 use crate::exit::usage_error;
 use crate::input::note_ignored_input;
@@ -22,6 +22,7 @@ pub fn run(args: &Args, analysis: Analysis) -> ExitCode {
             terminal::print_stderr_line(&format!("note: {sentence}"));
         }
     }
+    quick::show_for_store(args, &analysis);
     let outcome = match with_read_progress(|progress| analysis.outcome(progress)) {
         Ok(outcome) => outcome,
         Err(error) => return usage_error(&error.to_string()),

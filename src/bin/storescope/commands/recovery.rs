@@ -54,6 +54,7 @@ pub fn run_on_losses(
     if !args.is_after_repair {
         return run_after_startup(args, analysis, command);
     }
+    super::quick::show_for_store(args, analysis);
     match after_chosen_plan(args, analysis) {
         Ok(repaired) => run_after_startup(args, &repaired, command),
         Err(error) => fail(&error.to_string()),

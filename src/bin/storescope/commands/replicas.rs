@@ -1,6 +1,7 @@
 //! The `replicas` command compares the logs of several nodes by content.
 
 use super::cluster_screen::ClusterScreen;
+use super::quick;
 use crate::args::Args;
 use crate::exit::{fail, usage_error};
 use crate::node_address::Address;
@@ -99,7 +100,11 @@ pub fn find_nodes(args: &Args) -> Result<Vec<Box<dyn Peer>>, String> {
 
 /// Returns a node that this process answers for.
 pub fn in_process(args: &Args, name: &str, analysis: Analysis) -> Result<Box<dyn Peer>, String> {
-    let analysis = analysis.with_scope(args.assessment_scope());
+    let mut scope = args.assessment_scope();
+    if quick::opens_nodes_quickly(args) {
+        scope = scope.quick();
+    }
+    let analysis = analysis.with_scope(scope);
     let node = with_read_progress(|progress| OpenNode::new(name, args.clone(), analysis, progress));
     Ok(as_peer(node.map_err(|why| explain(args, &why))?))
 }
@@ -116,5 +121,7 @@ pub fn compare(args: &Args, mut nodes: Vec<Box<dyn Peer>>) -> Result<ReplicaComp
         .iter_mut()
         .map(|node| &mut **node as &mut dyn Peer)
         .collect();
-    compare_remaining_peers(&mut peers, &args.nodes.gone).map_err(|why| explain(args, &why))
+    quick::show_for_nodes(args, &mut peers)
+        .and_then(|()| compare_remaining_peers(&mut peers, &args.nodes.gone))
+        .map_err(|why| explain(args, &why))
 }

@@ -37,6 +37,7 @@ fn write_for_store(
     analysis: &mut Analysis,
     files: &ReportFiles,
 ) -> Result<ExitCode, SimulationError> {
+    super::quick::show_for_store(args, analysis);
     let evidence =
         with_read_progress(|progress| analysis.evidence_for_output(args.unredacted, progress))?;
     let outcome = with_read_progress(|progress| analysis.outcome(progress))?;

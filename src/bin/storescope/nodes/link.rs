@@ -17,7 +17,7 @@ use storescope::analysis::nodes::peer::{Peer, Reply, Request, Result, garbled};
 use storescope::contents::rows::Explanation;
 use storescope::facts;
 use storescope::language::{Language, keys};
-use storescope::model::Fact;
+use storescope::model::{Fact, Progress};
 
 /// The text of EACCES. The program on a node does not translate it.
 const DENIED: &str = "Permission denied";
@@ -107,10 +107,11 @@ impl Link {
     }
 
     /// A node whose disk hangs still sends heartbeats, so it is named if they show no progress.
-    fn wait(&self, progress: &mut dyn FnMut(u64)) -> std::result::Result<Answer, WireError> {
+    fn wait(&self, progress: &mut dyn FnMut(Progress)) -> std::result::Result<Answer, WireError> {
         let timeout = self.wire.timeout;
         let (mut read, mut since) = (None, None);
-        let mut watch = |bytes| {
+        let mut watch = |current: Progress| {
+            let bytes = current.bytes;
             if read.replace(bytes) != Some(bytes) {
                 since = Some(Instant::now());
             } else if since.take_if(|since| since.elapsed() >= timeout).is_some() {
@@ -118,7 +119,7 @@ impl Link {
                 let note = self.language.plain(keys::NODES_LINK_STALLED, &facts);
                 print_stderr_line(&format!("note: {note}"));
             }
-            progress(bytes);
+            progress(current);
         };
         let is_logging_in = || !self.has_answered && is_prompting(self.child.id());
         self.wire.receive(&mut watch, &is_logging_in)

@@ -4,7 +4,7 @@
 //! |---|---|
 //! | 4 | the length of the message, or 0 in a heartbeat |
 //! | 4 | the length of the attachment |
-//! | 4 | the CRC-32 of both |
+//! | 4 | the CRC-32 of both, or in a heartbeat the MiB that the sender's current work must read |
 //! | 4 | the MiB that the sender has read for its current work |
 //! | 4 | the CRC-32 of the above |
 //! | | the message as deflated JSON, and the attachment |
@@ -18,6 +18,7 @@ use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
 use std::thread;
 use std::time::{Duration, Instant};
+use storescope::model::Progress;
 
 const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(500);
 const MAX_BYTES: usize = 512 << 20;
@@ -51,8 +52,10 @@ struct Frame {
 }
 
 enum Event {
-    /// The other side is alive, and has read this many MiB.
-    Alive(u32),
+    /// A long frame is still arriving.
+    Alive,
+    /// The MiB that the other side has read, and their total.
+    Heartbeat([u32; 2]),
     Frame(Frame),
     Failed(WireError),
 }
@@ -61,7 +64,8 @@ enum Event {
 pub struct Wire {
     outgoing: Sender<Frame>,
     incoming: Receiver<Event>,
-    mib_read: Arc<AtomicU32>,
+    /// The MiB that this side has read, and their total.
+    mib: Arc<[AtomicU32; 2]>,
     pub timeout: Duration,
 }
 
@@ -80,8 +84,8 @@ impl Wire {
             events.send(Event::Failed(error))
         })?;
         let (outgoing, frames) = mpsc::channel();
-        let mib_read = Arc::new(AtomicU32::new(0));
-        let progress = mib_read.clone();
+        let mib = Arc::<[AtomicU32; 2]>::default();
+        let progress = mib.clone();
         // A write fails only if the other side has gone, which the reader reports.
         thread::Builder::new().spawn(move || -> io::Result<()> {
             loop {
@@ -89,19 +93,22 @@ impl Wire {
                     Err(RecvTimeoutError::Disconnected) => return Ok(()),
                     frame => frame.unwrap_or_default(),
                 };
-                write_frame(&mut output, &frame, progress.load(Relaxed))?;
+                let mib = progress.each_ref().map(|mib| mib.load(Relaxed));
+                write_frame(&mut output, &frame, mib)?;
             }
         })?;
         Ok(Self {
             outgoing,
             incoming,
-            mib_read,
+            mib,
             timeout,
         })
     }
 
-    pub fn report_progress(&self, bytes: u64) {
-        self.mib_read.store((bytes >> 20) as u32, Relaxed);
+    pub fn report_progress(&self, Progress { bytes, of }: Progress) {
+        for (mib, bytes) in self.mib.iter().zip([bytes, of]) {
+            mib.store((bytes >> 20) as u32, Relaxed);
+        }
     }
 
     /// Queues a message. If the pipe is closed, [`Self::receive`] says why.
@@ -120,16 +127,18 @@ impl Wire {
     /// time during which `is_excused` returns true does not count as silence.
     pub fn receive<M: Message>(
         &self,
-        progress: &mut dyn FnMut(u64),
+        progress: &mut dyn FnMut(Progress),
         is_excused: &dyn Fn() -> bool,
     ) -> Result<M, WireError> {
         let interval = self.timeout.min(HEARTBEAT_INTERVAL);
         let mut silence = Duration::ZERO;
         while silence < self.timeout {
             match self.incoming.recv_timeout(interval) {
-                Ok(Event::Alive(mib)) => {
+                Ok(Event::Alive) => silence = Duration::ZERO,
+                Ok(Event::Heartbeat(mib)) => {
                     silence = Duration::ZERO;
-                    progress(u64::from(mib) << 20);
+                    let [bytes, of] = mib.map(|mib| u64::from(mib) << 20);
+                    progress(Progress { bytes, of });
                 }
                 Ok(Event::Frame(frame)) => return decode(frame),
                 Ok(Event::Failed(error)) => return Err(error),
@@ -166,7 +175,11 @@ fn decode<M: Message>(frame: Frame) -> Result<M, WireError> {
     Ok(message)
 }
 
-fn write_frame(output: &mut impl Write, frame: &Frame, mib_read: u32) -> io::Result<()> {
+fn write_frame(
+    output: &mut impl Write,
+    frame: &Frame,
+    [mib_read, mib_to_read]: [u32; 2],
+) -> io::Result<()> {
     let Frame {
         message,
         attachment,
@@ -174,7 +187,11 @@ fn write_frame(output: &mut impl Write, frame: &Frame, mib_read: u32) -> io::Res
     let fields = [
         message.len() as u32,
         attachment.len() as u32,
-        frame.checksum(),
+        if message.is_empty() {
+            mib_to_read
+        } else {
+            frame.checksum()
+        },
         mib_read,
     ];
     let header = fields.map(u32::to_le_bytes).concat();
@@ -212,14 +229,14 @@ fn read_frames(
         {
             return Err(WireError::Garbled);
         }
-        let mut alive = || report(Event::Alive(mib_read));
+        let mut alive = || report(Event::Alive);
         let frame = Frame {
             message: read_in_parts(input, message, &mut alive)?,
             attachment: read_in_parts(input, attachment, &mut alive)?,
         };
         report(match message {
+            0 => Event::Heartbeat([mib_read, checksum]),
             _ if frame.checksum() != checksum => return Err(WireError::Garbled),
-            0 => Event::Alive(mib_read),
             _ => Event::Frame(frame),
         })?;
     }

@@ -3,7 +3,7 @@
 use super::Result;
 use crate::args::Args;
 use crate::commands::plan::{plan_by_number, unrepaired_result};
-use crate::commands::screen;
+use crate::commands::{quick, screen};
 use crate::progress::with_read_progress;
 use crate::store_writer::Error;
 use storescope::language::keys;
@@ -38,6 +38,7 @@ impl<'a> Choice<'a> {
     /// Assesses the store and selects the plan. It fails if the store is locked, if the plan cannot
     /// be applied, or if no repair is advised and the user named no plan.
     pub fn select(args: &Args, analysis: &'a Analysis) -> Result<Self> {
+        quick::show_for_store(args, analysis);
         let outcome =
             with_read_progress(|progress| analysis.outcome(progress)).map_err(Error::other)?;
         ensure_not_locked(&outcome)?;

@@ -58,7 +58,7 @@ fn converse() -> Result<()> {
                 .map_err(|error| error.text(agent.args.language)),
             (_, None) => return Err(out_of_turn()),
         };
-        wire.report_progress(0);
+        wire.report_progress(Progress { bytes: 0, of: 0 });
         wire.send(answer.unwrap_or_else(Answer::Failed))
             .map_err(Error::other)?;
     }
@@ -125,7 +125,9 @@ impl Agent {
     }
 
     fn answer(&mut self, request: Request, wire: &Wire) -> Result<Answer> {
-        let progress = &mut |progress: Progress| wire.report_progress(progress.bytes);
+        let progress = &mut |progress| wire.report_progress(progress);
+        // The store is opened again after each change.
+        self.args.is_quick &= !matches!(request, Request::ReadAll);
         // The other side adds the node's name.
         let prefix = format!("{}: ", self.name);
         let explain =

@@ -124,6 +124,7 @@ impl Cluster<'_> {
             self.change(&self.members_of_earlier_run()?, &Change::Complete)?;
         }
         let (peers, gone) = (&mut as_peers(&mut self.links), &self.args.nodes.gone);
+        super::super::quick::show_for_nodes(self.args, peers)?;
         let (equalizer, before) = Equalizer::compare_remaining(peers, gone, Detail::Startup)?;
         if !self.was_changed {
             if ClusterDiagnosis::new(&before).is_refused() {
