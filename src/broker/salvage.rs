@@ -172,6 +172,13 @@ pub trait Salvager {
         true
     }
 
+    /// Returns true for a file or folder among the broker's own whose content it never reads, such
+    /// as an operator's backup.
+    #[doc(hidden)]
+    fn is_foreign_entry(&self, _store: &Store, _path: &StorePath) -> bool {
+        false
+    }
+
     /// Divides a plan among the store's directories. See [`crate::operations::copy_layout`].
     fn split_plan_by_directory<'s>(
         &self,

@@ -336,7 +336,7 @@ fn archive_error_finding(path: &StorePath, size: u64, error: &ArchiveError) -> F
 /// forgets those paths, so that they do not make it incomplete.
 pub(super) fn unreadable_path_findings(
     store: &mut Store,
-    is_read_by_broker: impl Fn(&StorePath) -> bool,
+    is_read_by_broker: impl Fn(&Store, &StorePath) -> bool,
 ) -> Vec<Finding> {
     // Skip the root path. It counts as unlisted when an archive is truncated, and another finding
     // already reports that truncation.
@@ -345,7 +345,7 @@ pub(super) fn unreadable_path_findings(
         .filter(|(path, _)| !path.as_str().is_empty());
     let (needed, unused): (Vec<_>, Vec<_>) = unreadable
         .map(|(path, error)| (path.clone(), error.why.clone()))
-        .partition(|(path, _)| is_read_by_broker(path));
+        .partition(|(path, _)| is_read_by_broker(store, path));
     for (path, _) in &unused {
         store.forget_unlisted(path);
     }

@@ -575,8 +575,11 @@ impl<'b> BrokerList<'b> {
 /// store forgets the unreadable paths that the broker does not need.
 fn check_paths(broker: &dyn BrokerModel, store: &mut Store) -> Vec<Finding> {
     let misplaced = misplaced_folders::folder_in_place_of_a_file(broker, store);
-    let unreadable =
-        archives::unreadable_path_findings(store, |path| broker.is_read_at_startup(path));
+    let is_needed = |store: &Store, path: &StorePath| {
+        let mut salvager = broker.salvager().into_iter();
+        broker.is_read_at_startup(path) && !salvager.any(|jobs| jobs.is_foreign_entry(store, path))
+    };
+    let unreadable = archives::unreadable_path_findings(store, is_needed);
     misplaced.into_iter().chain(unreadable).collect()
 }
 

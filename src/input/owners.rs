@@ -238,7 +238,11 @@ impl<'s> Permissions<'s> {
 
 /// Returns the paths of the files in `folder` and its subfolders, relative to `folder`.
 fn files_below(input: &Store, folder: &StorePath) -> Vec<StorePath> {
-    let paths = input.files().filter_map(|(path, _)| path.below(folder));
+    // A file that storescope cannot open may be one that the broker cannot open either.
+    let unopened = input.unlisted().map(|(path, _)| path);
+    let unopened = unopened.filter(|path| !input.is_dir(path));
+    let paths = input.files().map(|(path, _)| path).chain(unopened);
+    let paths = paths.filter_map(|path| path.below(folder));
     paths.map(StorePath::new).collect()
 }
 

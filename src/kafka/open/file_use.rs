@@ -84,9 +84,17 @@ fn required_access(store: &Store, path: &StorePath) -> RequiredFileAccess {
         RequiredFileAccess::Read
     } else if layout::SEGMENT_EXTENSIONS.iter().any(has_ending) && in_partition {
         RequiredFileAccess::Written
+    } else if in_partition && folder.parent().as_str().is_empty() {
+        // `LogLoader.removeTempFilesAndCollectSwapFiles` asks `canRead` of every file there.
+        RequiredFileAccess::Read
     } else {
         RequiredFileAccess::Unused
     }
+}
+
+/// Returns true for an entry below a folder of the log directory whose content Kafka never reads.
+pub(crate) fn is_foreign_entry(path: &StorePath) -> bool {
+    !path.parent().as_str().is_empty() && !is_used_file(path)
 }
 
 /// Returns true if the broker reads or writes a file at this path of a log directory.

@@ -170,6 +170,10 @@ impl Salvager for KafkaSalvager {
         super::open::file_use::is_used_file(path)
     }
 
+    fn is_foreign_entry(&self, _store: &Store, path: &StorePath) -> bool {
+        super::open::file_use::is_foreign_entry(path)
+    }
+
     fn log_ends(&self, started: &RecoveryResult) -> BTreeMap<String, i64> {
         let partitions = started
             .memory

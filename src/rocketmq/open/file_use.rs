@@ -5,6 +5,8 @@
 //! `#persist`, `DefaultMessageStore#createTempFile`.
 
 use crate::broker::RequiredFileAccess;
+use crate::decode::java;
+use crate::rocketmq::format::auxiliary::AuxiliaryStore;
 use crate::rocketmq::format::layout::{self, FileRole};
 use crate::store::{Store, StorePath};
 
@@ -17,6 +19,32 @@ const OPENED_FOR_WRITING: [&str; 5] = [
     "timercheck",
     "abort.bak",
 ];
+
+/// The files in `config/` that any version opens, each also with `.bak` (`BrokerPathConfigHelper`).
+const CONFIG_FILES: [&str; 13] = [
+    layout::TOPICS,
+    layout::QUEUE_MAPPING,
+    layout::CONSUMER_OFFSETS,
+    layout::LMQ_CONSUMER_OFFSETS,
+    layout::GROUPS,
+    layout::FILTERS,
+    layout::ORDER_INFO,
+    layout::TIMER_METRICS,
+    layout::DELAY_OFFSETS,
+    "timercheck",
+    "transactionMetrics",
+    "messageRequestMode.json",
+    "tieredStoreMetadata.json",
+];
+/// The RocksDB databases in `config/` that affect the store.
+const CONFIG_DATABASES: [&str; 5] = [
+    "topics",
+    "subscriptionGroups",
+    "consumerOffsets",
+    "metadata",
+    "rdb",
+];
+const DLEDGER_ENTRIES: [&str; 4] = ["data", "index", "checkpoint", "currterm"];
 
 /// Returns the access that the broker needs to a file or folder
 /// ([`crate::broker::StoreDetector::required_permissions`]).
@@ -43,7 +71,10 @@ pub(crate) fn required_access(
     } else if has_numeric_name || OPENED_FOR_WRITING.contains(&name) {
         // Log, queue and index files have numeric names.
         RequiredFileAccess::Written
-    } else if folder == layout::config_dir() && name.contains(".json") {
+    } else if folder == layout::config_dir()
+        && name.contains(".json")
+        && !is_foreign_entry(store, path)
+    {
         // This includes the backups, whose names end in `.json.bak`.
         RequiredFileAccess::Saved
     } else {
@@ -78,6 +109,28 @@ fn folder_access(store: &Store, path: &StorePath, has_abort: bool) -> Option<Req
 fn is_queue_folder(path: &StorePath) -> bool {
     let queues = layout::consume_queue_dir();
     *path == queues || path.below(&queues).is_some()
+}
+
+/// Returns true for an entry whose content the broker never reads, although it is among the broker's
+/// own. In the folders of the log, of a queue and of the index, the broker loads every file.
+pub(crate) fn is_foreign_entry(store: &Store, path: &StorePath) -> bool {
+    let parts: Vec<&str> = path.as_str().split('/').collect();
+    let is_among =
+        |names: &[&str], name: &str| names.contains(&name.strip_suffix(".bak").unwrap_or(name));
+    let auxiliary = AuxiliaryStore::from_path(&parts);
+    match parts.as_slice() {
+        [.., "lost+found"] | [layout::CLIENT_OFFSETS, ..] | ["abort.bak"] => true,
+        ["config", name, ..] => !is_among(&CONFIG_FILES, name) && !CONFIG_DATABASES.contains(name),
+        // No topic has a dot in its name.
+        ["consumequeue", name] => name.contains('.') && auxiliary.is_none(),
+        [node, name] if node.starts_with("dledger-") => !is_among(&DLEDGER_ENTRIES, name),
+        [name] => (name.strip_prefix("timerwheel."))
+            .is_some_and(|offset| java::parse_long(offset).is_none()),
+        _ => {
+            auxiliary == Some(AuxiliaryStore::LogElsewhere)
+                && store.is_dir(&layout::commit_log_dir())
+        }
+    }
 }
 
 /// Returns true if the broker reads or writes a file at this path of its store.

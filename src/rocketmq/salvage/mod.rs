@@ -191,6 +191,10 @@ impl Salvager for RocketMqSalvager {
         super::open::file_use::is_used_file(path)
     }
 
+    fn is_foreign_entry(&self, store: &Store, path: &StorePath) -> bool {
+        super::open::file_use::is_foreign_entry(store, path)
+    }
+
     fn log_ends(&self, started: &RecoveryResult) -> BTreeMap<String, i64> {
         let memory = started.memory.downcast_ref::<BrokerStateAfterStartup>();
         memory
