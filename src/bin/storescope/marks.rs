@@ -28,6 +28,11 @@ const REWRITTEN_BY_IMAGES: [&str; 4] = [
     ".conf",
 ];
 
+/// Returns true if a file with this name can change although no broker has run.
+pub fn is_rewritten_by_images(name: &str) -> bool {
+    (REWRITTEN_BY_IMAGES.iter()).any(|ending| name.ends_with(ending))
+}
+
 /// The command that has set a mark.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum RepairKind {
@@ -192,19 +197,18 @@ pub fn is_equal_to_other_nodes(store: &Store) -> Result<bool, ReadError> {
     let mut found = vec![0; expected.len().min(mark.size() as usize)];
     mark.read_exact_at(0, &mut found)?;
     // Earlier releases left no file out.
-    Ok(found == expected || found == fingerprint_without(store, &[]).into_bytes())
+    Ok(found == expected || found == fingerprint_without(store, |_| false).into_bytes())
 }
 
 /// Identifies the sizes and times of a store's files. Every startup changes some.
 pub fn fingerprint(store: &Store) -> String {
-    fingerprint_without(store, &REWRITTEN_BY_IMAGES)
+    fingerprint_without(store, is_rewritten_by_images)
 }
 
-fn fingerprint_without(store: &Store, endings: &[&str]) -> String {
+fn fingerprint_without(store: &Store, is_ignored: fn(&str) -> bool) -> String {
     let mut hash = Sha256::new();
     for (path, file) in store.files() {
-        let is_left_out = [INTERRUPTED, EQUAL].contains(&path.name())
-            || endings.iter().any(|ending| path.name().ends_with(ending));
+        let is_left_out = [INTERRUPTED, EQUAL].contains(&path.name()) || is_ignored(path.name());
         if file.size() > 0 && !is_left_out {
             let modified = file.modified().unwrap_or(0);
             hash.update(format!("{path} {} {modified}\n", file.size()));

@@ -83,7 +83,11 @@ pub(crate) fn open_host(
         unopened,
         misplaced: None,
         logs: logs.map(|it| (it.clone(), list_log(it.as_ref()))).collect(),
-        settings_modified_ms: modified_ms(&fs::metadata(&host.settings_file)?),
+        settings_modified_ms: match host.settings_file.as_str() {
+            // The broker runs with its defaults.
+            "" => None,
+            file => modified_ms(&fs::metadata(file)?),
+        },
     }));
     Ok(input)
 }

@@ -18,9 +18,23 @@ use std::fs::{self, File, Metadata};
 use std::io;
 use std::path::{Component, Path, PathBuf};
 use std::rc::Rc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, LazyLock, Mutex, PoisonError};
 use std::time::UNIX_EPOCH;
 use walkdir::WalkDir;
+
+static COMPLETED_REQUESTS: AtomicU64 = AtomicU64::new(0);
+
+/// Returns the number of reads and listed entries so far, in all threads. It tells a slow disk from
+/// one that hangs, and never affects a result.
+#[doc(hidden)]
+pub fn completed_requests() -> u64 {
+    COMPLETED_REQUESTS.load(Ordering::Relaxed)
+}
+
+fn count_request() {
+    COMPLETED_REQUESTS.fetch_add(1, Ordering::Relaxed);
+}
 
 /// Lists every file and folder below `root`, or `root` itself if it is a file. It follows symbolic
 /// links, as the broker does. `listed` receives the number of files found so far.
@@ -290,6 +304,7 @@ fn walk_tree(
         .follow_links(true)
         .into_iter();
     while let Some(result) = entries.next() {
+        count_request();
         let entry = match result {
             Ok(entry) => entry,
             Err(error) => {
@@ -534,6 +549,7 @@ impl ReadAt for DiskFile {
         let read = self
             .open_handle()
             .and_then(|file| read_exact_at(&file, offset, buf));
+        count_request();
         read.map_err(|error| ReadError {
             file: self.path.display().to_string(),
             offset,
