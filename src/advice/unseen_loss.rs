@@ -3,30 +3,51 @@
 //! A killed process loses nothing that it had written. A host that went down may have lost the
 //! page cache, and its boot time tells the two apart.
 
+use super::GuardVerdict;
 use crate::contents::replicas::ReplicaState;
 use crate::model::Outcome;
+use crate::model::result::damage::DamageKind;
 use crate::model::result::destruction::Fingerprint;
-use crate::store::Store;
+use crate::model::result::problem::{Origin, Problem};
+use crate::store::{Store, StorePath};
 use std::collections::BTreeSet;
+
+/// A file that is dated this little after the present was written just before a small correction of
+/// the clock.
+const CLOCK_TOLERANCE_MS: i64 = 60_000;
 
 /// The last boot of the broker's host.
 #[doc(hidden)]
 pub struct Boot {
     time_ms: i64,
+    now_ms: i64,
     id: String,
 }
 
 impl Boot {
     /// No other boot has the same `id`. Unlike the time, it does not move with the clock.
-    pub fn new(time_ms: i64, id: String) -> Self {
-        Self { time_ms, id }
+    pub fn new(time_ms: i64, now_ms: i64, id: String) -> Self {
+        Self {
+            time_ms,
+            now_ms,
+            id,
+        }
     }
 
-    /// Returns true if no log file has been written since.
-    fn follows_last_write(&self, store: &Store, outcome: &Outcome) -> bool {
+    /// Returns true unless a log file or the `sign_of_life` was written since. A date in the future
+    /// comes from a clock that was wrong, and shows nothing.
+    fn follows_last_run(
+        &self,
+        store: &Store,
+        outcome: &Outcome,
+        sign_of_life: Option<&StorePath>,
+    ) -> bool {
+        let time_of = |path: &StorePath| store.get(path)?.modified();
         let logs = outcome.files.iter().filter(|file| file.is_log_file());
-        let times = logs.filter_map(|file| store.get(&file.path)?.modified());
-        times.max().is_some_and(|time| time < self.time_ms)
+        let mut times = logs.filter_map(|file| time_of(&file.path)).peekable();
+        let since_boot = self.time_ms..=self.now_ms.saturating_add(CLOCK_TOLERANCE_MS);
+        times.peek().is_some()
+            && !(times.chain(sign_of_life.and_then(time_of))).any(|time| since_boot.contains(&time))
     }
 }
 
@@ -65,7 +86,7 @@ impl UnseenLoss {
         let (cause, logs) = if state.without_metadata.is_empty() {
             let boot = boot.filter(|_| state.has_replicas && outcome.shows_crash())?;
             fingerprint.add(&boot.id, &[]);
-            match boot.follows_last_write(store, outcome) {
+            match boot.follows_last_run(store, outcome, state.sign_of_life.as_ref()) {
                 true => (UnseenCause::HostWentDown, state.led_elsewhere),
                 false => (UnseenCause::VolumeMayHaveMoved, BTreeSet::new()),
             }
@@ -79,5 +100,24 @@ impl UnseenLoss {
         };
         let token = fingerprint.token();
         Some(Self { cause, logs, token })
+    }
+
+    /// Ends the wait for each log whose only fault is the write that a killed process did not
+    /// finish. This node never acknowledged that write, so it may be elected without it.
+    pub fn excuse_torn_writes(&self, verdict: &mut GuardVerdict, outcome: &Outcome) {
+        if self.cause != UnseenCause::VolumeMayHaveMoved || outcome.counts.queue_entries_cut > 0 {
+            return;
+        }
+        let is_torn = |problem: &Problem| {
+            problem.cause.damage == Some(DamageKind::TornWrite) && !problem.breaks_claim
+        };
+        let problems = verdict.plan.problems.iter().flatten();
+        let faults = problems.filter(|problem| problem.origin <= Origin::Suspected);
+        let (torn, others): (Vec<_>, Vec<_>) = faults.partition(|problem| is_torn(problem));
+        let concerns = |problems: &[&Problem], log: &String| {
+            let mut logs = problems.iter().filter_map(|problem| problem.log(outcome));
+            logs.any(|own| own.as_str() == log)
+        };
+        (verdict.awaited_logs).retain(|log| !concerns(&torn, log) || concerns(&others, log));
     }
 }

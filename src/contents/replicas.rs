@@ -1,6 +1,7 @@
 //! The result of comparing the nodes of one RocketMQ broker group or one Kafka cluster by content.
 
 use super::node_report::NodeReport;
+use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -90,6 +91,8 @@ pub struct ReplicaState {
     pub(crate) led_elsewhere: BTreeSet<String>,
     /// The end of each log that has messages, if the node has lost the metadata that assigns them.
     pub(crate) without_metadata: BTreeMap<String, i64>,
+    /// A file that every run of the broker writes, even if no message arrives.
+    pub(crate) sign_of_life: Option<StorePath>,
     /// True if the node acknowledges a message only once it is on disk.
     pub(crate) flushes_each_message: bool,
     /// True if it does so only once a slave has the message, however few nodes run.

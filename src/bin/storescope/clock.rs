@@ -23,6 +23,7 @@ pub fn last_boot() -> Option<Boot> {
     let id = fs::read_to_string(BOOT_ID).unwrap_or_else(|_hidden| seconds.to_owned());
     Some(Boot::new(
         seconds.parse::<i64>().ok()?.checked_mul(1000)?,
+        now_ms()?,
         id,
     ))
 }

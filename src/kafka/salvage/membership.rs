@@ -7,11 +7,12 @@ use crate::contents::replicas::ReplicaState;
 use crate::decode::java;
 use crate::decode::num::{pos_of, usize_of};
 use crate::kafka::analysis::consumer::LoadedBroker;
+use crate::kafka::format::layout;
 use crate::kafka::open::cluster::read_node_id;
 use crate::kafka::open::cluster_image::ClusterImage;
 use crate::kafka::options::{REMOTE_STORAGE, REPLICATION_SETTINGS, UNCLEAN_ELECTION};
 use crate::model::result::effects::ReplicationRole;
-use crate::store::{ReadError, Store};
+use crate::store::{ReadError, Store, StorePath};
 
 pub(super) fn read(store: &Store, options: &RecoveryOptions) -> Result<Membership, ReadError> {
     let image = ClusterImage::read_past_damage(store)?;
@@ -63,13 +64,13 @@ pub(super) fn replica_state(
     loaded: &LoadedBroker,
     options: &RecoveryOptions,
 ) -> ReplicaState {
-    use ReplicationRole::{Elected, Follower, Source};
+    use ReplicationRole::{Elected, Follower, Source, Unknown};
     let served = loaded.partitions.iter().filter(|log| !log.is_stray);
-    // The broker's defaults only suggest replicas, and any topic can have a single one.
-    let knows_roles = loaded.knows_topic_settings || options.replicas.is_some();
-    let led_elsewhere = served
-        .clone()
-        .filter(|log| knows_roles && matches!(log.replication, Follower | Elected));
+    // ZooKeeper has the assignments, so every partition of a cluster may have another replica. The
+    // replica check finds those that have none.
+    let is_in_cluster = !loaded.knows_topic_settings && replicates_offsets(loaded, options);
+    let may_follow = |role| matches!(role, Follower | Elected) || role == Unknown && is_in_cluster;
+    let led_elsewhere = served.clone().filter(|log| may_follow(log.replication));
     let lacks_metadata = loaded.has_other_controllers && quorum_copy::is_blank(store, options);
     let unassigned = served
         .clone()
@@ -78,9 +79,22 @@ pub(super) fn replica_state(
     let mut roles = served.map(|log| log.replication);
     ReplicaState {
         waits_for_slave: false,
-        has_replicas: roles.any(|role| matches!(role, Follower | Elected | Source)),
+        has_replicas: roles.any(|role| may_follow(role) || role == Source),
         led_elsewhere: led_elsewhere.map(|log| log.dir.to_string()).collect(),
         without_metadata: unassigned.collect(),
+        sign_of_life: Some(StorePath::new(layout::REPLICATION_OFFSETS)),
         flushes_each_message: false,
     }
+}
+
+/// Returns true if the settings give `__consumer_offsets` several replicas. Its default is 3, and
+/// Kafka does not create that topic with fewer brokers (`AutoTopicCreationManager`).
+fn replicates_offsets(loaded: &LoadedBroker, options: &RecoveryOptions) -> bool {
+    if let Some(factor) = options.any_setting("offsets.topic.replication.factor") {
+        return java::parse_int(factor.trim()).is_some_and(|copies| copies > 1);
+    }
+    let mut folders = loaded.partitions.iter().map(|log| log.dir.as_str());
+    options.file_settings.is_some()
+        && options.any_setting("zookeeper.connect").is_some()
+        && folders.any(|folder| folder.starts_with(layout::GROUPS_TOPIC))
 }

@@ -176,6 +176,7 @@ impl Salvager for RocketMqSalvager {
         ReplicaState {
             has_replicas: can_follow || role == ReplicationRole::Source,
             led_elsewhere: can_be_elected.then(String::new).into_iter().collect(),
+            sign_of_life: Some(layout::lock_file()),
             flushes_each_message: flush_type.is_some_and(|value| value == SYNC_FLUSH),
             waits_for_slave: !can_follow
                 && configured_role.is_some_and(|it| it.trim() == "SYNC_MASTER"),
