@@ -1,8 +1,10 @@
 //! Decides from a store's problems whether `storescope guard` lets its broker start.
 //!
 //! The advice holds a startup back for anything that can still be improved. A guard runs
-//! unattended, so it holds back only a startup whose harm no later repair can undo.
+//! unattended, so it holds back only a startup that destroys intact data, or puts messages out of
+//! consumers' reach.
 
+use super::out_of_reach::{OutOfReach, loses_data, out_of_reach};
 use crate::decode::num::long_of;
 use crate::model::Scope;
 use crate::model::effect::{ClaimSubject, Cure, Grade, When};
@@ -20,7 +22,7 @@ use std::collections::BTreeSet;
 /// The losses that the operator has accepted in advance.
 #[derive(Clone, Debug, Default)]
 pub struct AcceptedLosses {
-    /// The number of user messages that any startup may destroy or hide.
+    /// The number of user messages that any startup may destroy or put out of reach.
     pub max_messages: u64,
     /// Each [token](GuardVerdict::token) accepts one loss.
     pub tokens: Vec<String>,
@@ -77,8 +79,8 @@ pub struct LostOnMaster {
 pub struct GuardVerdict {
     pub destruction: Destruction,
     pub lost_on_master: Option<LostOnMaster>,
-    /// The logs whose end this node must fetch again. If it is elected instead, the other replicas
-    /// truncate theirs. The commit log has an empty name.
+    /// The logs that another node must lead. This one must fetch their end again, or has let their
+    /// unread messages expire. The commit log has an empty name.
     pub awaited_logs: BTreeSet<String>,
     pub other_copy: OtherCopy,
     /// The reasons why the startup may destroy data that was not counted.
@@ -90,6 +92,16 @@ pub struct GuardVerdict {
     fingerprints: Fingerprints,
     /// The [`Self::token_without_leader`], if any log is awaited.
     leaderless_token: Option<String>,
+    unreadable: Option<LossPart>,
+}
+
+/// One kind of loss for which a startup is held.
+#[derive(Clone)]
+struct LossPart {
+    /// It is `None` if no number of user messages describes the loss.
+    messages: Option<u64>,
+    /// It is `None` if the loss follows from the destruction, whose token then accepts it.
+    token: Option<String>,
 }
 
 impl GuardVerdict {
@@ -119,11 +131,19 @@ impl GuardVerdict {
             problem.is_log_fault() && cost.is_some_and(|it| !it.destroyed.is_empty())
         });
         let logs = awaiting(problems).filter_map(|problem| problem.log(outcome));
+        let logs = logs.map(|log| log.to_string());
+        let expiring = fingerprints.expired_as_leader.logs.iter().cloned();
         let findings = problems.iter().flat_map(|problem| &problem.findings);
+        let lost_by_master = of_master
+            .iter()
+            .filter(|_| lost_on_master.is_some_and(|it| it.has_slave));
+        let losing = problems.iter().filter(|problem| loses_data(problem));
+        let losing = Vec::from_iter(losing.chain(lost_by_master.copied()));
         let mut verdict = Self {
             destruction,
             lost_on_master,
-            awaited_logs: logs.map(|log| log.to_string()).collect(),
+            awaited_logs: logs.chain(expiring).collect(),
+            unreadable: unreadable_part(outcome, problems, &losing, &fingerprints.unreadable),
             other_copy: (destroying.chain(of_master).map(other_copy).max()).unwrap_or_default(),
             doubts: findings.filter(|it| raises_doubt(it)).cloned().collect(),
             has_one_log,
@@ -139,45 +159,131 @@ impl GuardVerdict {
 
     /// Decides on the startup, provided that another node leads the [`Self::awaited_logs`].
     pub fn decide(&self, accepted: &AcceptedLosses) -> GuardDecision {
-        let destroyed = &self.destruction;
-        let on_master = self.lost_on_master.filter(|lost| lost.has_slave);
-        let messages = match (destroyed.is_empty(), on_master) {
-            (true, None) if self.only_hides() => 0,
-            (true, None) => return GuardDecision::Harmless,
-            (true, Some(lost)) => lost.messages,
-            (false, _) => destroyed.user_messages,
-        };
-        let is_within_limit = messages.saturating_add(destroyed.hidden_messages).max(1)
-            <= accepted.max_messages
-            && destroyed.committed_offsets == 0
-            && destroyed.metadata_records == 0
-            && (self.has_one_log || destroyed.internal_records.is_empty());
-        // An earlier release printed the token of the destruction alone, and held a node that only
-        // hides messages for the lack of a leader.
-        let mut leaderless = self.leaderless_token.iter().filter(|_| self.only_hides());
-        let is_named = !destroyed.is_empty() && accepted.tokens.contains(&destroyed.token())
-            || leaderless.any(|token| accepted.tokens.contains(token))
-            || (on_master.is_some() || self.only_hides())
-                && accepted.tokens.contains(&self.token());
-        match is_within_limit || is_named {
-            true => GuardDecision::Accepted,
-            false => GuardDecision::Hold,
+        let (destruction, further) = (self.destruction_part(), self.further_parts());
+        if destruction.is_none() && further.is_empty() {
+            return GuardDecision::Harmless;
+        }
+        let is_given = |token: &String| accepted.tokens.contains(token);
+        let is_destruction_named = self.is_destruction_named(accepted);
+        let unnamed = further
+            .iter()
+            .filter(|part| !part.token.as_ref().map_or(is_destruction_named, is_given));
+        let mut unnamed = unnamed.chain(destruction.iter().filter(|_| !is_destruction_named));
+        let messages = unnamed.try_fold(0u64, |sum, part| Some(sum.saturating_add(part.messages?)));
+        if is_given(&self.token()) || messages.is_some_and(|sum| sum <= accepted.max_messages) {
+            GuardDecision::Accepted
+        } else {
+            GuardDecision::Hold
         }
     }
 
-    /// Returns a short name for exactly the loss for which the startup is held.
-    pub fn token(&self) -> String {
+    /// Returns what the startup destroys or hides, together with what a master has lost.
+    fn destruction_part(&self) -> Option<LossPart> {
+        let destroyed = &self.destruction;
+        let messages = match self.lost_on_master.filter(|lost| lost.has_slave) {
+            Some(lost) if destroyed.is_empty() => lost.messages,
+            _ => destroyed.user_messages,
+        };
+        let has_only_messages = destroyed.committed_offsets == 0
+            && destroyed.metadata_records == 0
+            && (self.has_one_log || destroyed.internal_records.is_empty());
+        (!self.keeps_data()).then(|| LossPart {
+            messages: has_only_messages
+                .then(|| messages.saturating_add(destroyed.hidden_messages).max(1)),
+            token: Some(self.destruction_token()),
+        })
+    }
+
+    fn further_parts(&self) -> Vec<LossPart> {
+        let expiry = &self.fingerprints.expired;
+        let expired = (expiry.messages > 0).then(|| LossPart {
+            messages: Some(expiry.messages),
+            token: Some(expiry.fingerprint.token()),
+        });
+        expired.into_iter().chain(self.unreadable.clone()).collect()
+    }
+
+    fn destruction_token(&self) -> String {
         if self.only_hides() {
             return self.fingerprints.hidden.token();
         }
         self.fingerprints.destroyed.token()
     }
 
-    /// Returns true if hidden messages are the only reason for a hold.
+    /// An earlier release printed the token of the destruction alone, and held a node that only
+    /// hides messages for the lack of a leader.
+    fn is_destruction_named(&self, accepted: &AcceptedLosses) -> bool {
+        let mut leaderless = self.leaderless_token.iter().filter(|_| self.only_hides());
+        let destroyed = &self.destruction;
+        !destroyed.is_empty() && accepted.tokens.contains(&destroyed.token())
+            || leaderless.any(|token| accepted.tokens.contains(token))
+            || accepted.tokens.contains(&self.destruction_token())
+    }
+
+    /// Returns a short name for exactly the loss for which the startup is held.
+    pub fn token(&self) -> String {
+        let parts = (self.destruction_part().into_iter()).chain(self.further_parts());
+        let tokens = Vec::from_iter(parts.filter_map(|part| part.token));
+        match tokens.as_slice() {
+            [] => self.destruction_token(),
+            [only] => only.clone(),
+            _ => {
+                let mut fingerprint = Fingerprint::default();
+                tokens.iter().for_each(|token| fingerprint.add(token, &[]));
+                fingerprint.token()
+            }
+        }
+    }
+
+    /// Returns true if the startup hides messages, and destroys none.
     pub fn only_hides(&self) -> bool {
         self.destruction.hidden_messages > 0
             && self.destruction.is_empty()
             && !self.lost_on_master.is_some_and(|lost| lost.has_slave)
+    }
+
+    /// Returns true if the startup destroys or hides nothing, and a master has lost nothing.
+    /// Messages may still expire or be unreadable.
+    #[doc(hidden)]
+    pub fn keeps_data(&self) -> bool {
+        self.destruction.is_empty()
+            && self.destruction.hidden_messages == 0
+            && !self.lost_on_master.is_some_and(|lost| lost.has_slave)
+    }
+
+    /// Returns the number of unread messages that are lost because of the outage, whichever nodes
+    /// lead.
+    #[doc(hidden)]
+    pub fn expired_messages(&self) -> u64 {
+        self.fingerprints.expired.messages
+    }
+
+    /// Returns the number of further such messages if this node leads the [`Self::awaited_logs`].
+    #[doc(hidden)]
+    pub fn expired_messages_as_leader(&self) -> u64 {
+        self.fingerprints.expired_as_leader.messages
+    }
+
+    /// Returns the number of intact or new messages that will be unreadable, if any will. It is 0 if
+    /// they cannot be counted.
+    #[doc(hidden)]
+    pub fn unreadable_messages(&self) -> Option<u64> {
+        let part = self.unreadable.as_ref()?;
+        Some(part.messages.unwrap_or(0))
+    }
+
+    /// Returns true if another node may have data that this node's logs lack.
+    #[doc(hidden)]
+    pub fn lacks_log_data(&self) -> bool {
+        let problems = self.plan.problems.as_deref().unwrap_or_default();
+        self.lost_on_master.is_some() || awaiting(problems).next().is_some()
+    }
+
+    /// Takes into account that the logs equal those of the other nodes. That stops no expiry.
+    #[doc(hidden)]
+    pub fn assume_equal_logs(&mut self) {
+        self.lost_on_master = None;
+        (self.awaited_logs).clone_from(&self.fingerprints.expired_as_leader.logs);
     }
 
     /// Returns true if a problem may call for a step before the startup. Only the
@@ -220,8 +326,43 @@ impl GuardVerdict {
             outcome,
             &Vec::from_iter(awaiting(problems)),
         );
+        let expiry = &self.fingerprints.expired_as_leader;
+        if expiry.messages > 0 {
+            fingerprint.add(&expiry.fingerprint.token(), &[]);
+        }
         fingerprint.token()
     }
+}
+
+/// Returns the loss of the problems that make messages unreadable. `listed` identifies those among
+/// the losses. In a log of one of the `losing` problems, they are a consequence of that loss.
+fn unreadable_part(
+    outcome: &Outcome,
+    problems: &[Problem],
+    losing: &[&Problem],
+    listed: &Fingerprint,
+) -> Option<LossPart> {
+    let is_consequence = |problem: &Problem| {
+        let log = problem.log(outcome);
+        loses_data(problem) || log.is_some() && losing.iter().any(|it| it.log(outcome) == log)
+    };
+    let mut all = out_of_reach(outcome, problems);
+    all.retain(|it| it.messages.is_some() || !is_consequence(it.problem));
+    let add = |sum: u64, part: &OutOfReach<'_>| Some(sum.saturating_add(part.messages?));
+    let separate = all.iter().map(|it| it.problem);
+    let separate = Vec::from_iter(separate.filter(|problem| !is_consequence(problem)));
+    // New messages move the end of a log, so that only identifies a loss without listed messages.
+    let is_unlisted = |problem: &&Problem| {
+        (problem.as_it_is.as_ref()).is_none_or(|cost| cost.destroyed.unreadable_messages == 0)
+    };
+    let unlisted = Vec::from_iter(separate.iter().copied().filter(is_unlisted));
+    let mut fingerprint = listed.clone();
+    fingerprint.add("unreadable", &[]);
+    identify(&mut fingerprint, outcome, &unlisted);
+    (!all.is_empty()).then(|| LossPart {
+        messages: all.iter().try_fold(0, add),
+        token: (!separate.is_empty()).then(|| fingerprint.token()),
+    })
 }
 
 /// A torn last write and the price of any crash need no step.

@@ -22,6 +22,7 @@
 //! | `check` | Joins the findings of a check with the problems. |
 //! | `replicas` | Makes the same decisions for a cluster. |
 //! | `guard` | Decides whether an unattended startup is held back. |
+//! | `out_of_reach` | Finds the problems that make intact or new messages unreadable. |
 //! | `unseen_loss` | Decides whether only another node can show that it is safe. |
 //! | `unattended` | Decides whether a repair needs an operator. |
 
@@ -33,6 +34,7 @@ mod grounds;
 mod guard;
 mod headline;
 mod ledger;
+mod out_of_reach;
 pub(crate) mod problems;
 mod question;
 pub(crate) mod replicas;

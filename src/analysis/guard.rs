@@ -70,7 +70,7 @@ impl GuardAnalysis {
     }
 
     /// Returns what the problems of the store mean for a startup without an operator. Retention
-    /// counts only where damage misleads it, and needs a startup time.
+    /// counts only where damage or the outage is to blame, and needs a startup time.
     pub fn verdict(
         &self,
         progress: &mut dyn FnMut(Progress),

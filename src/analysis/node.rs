@@ -190,7 +190,7 @@ impl ClusterNode {
                 .guard()
                 .verdict(progress)
                 .map_err(|why| failed(&self.name, why))?;
-            summary.is_held = verdict.lost_on_master.is_some() || !verdict.awaited_logs.is_empty();
+            summary.is_held = verdict.lacks_log_data();
         }
         Ok(summary)
     }

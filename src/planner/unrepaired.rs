@@ -19,7 +19,7 @@ use crate::operations;
 use crate::store::{ReadError, Store};
 
 /// Returns the plan to start the store as it is, which has the problems, and the fingerprints of
-/// the data that it destroys or hides.
+/// the data that it destroys or puts out of reach.
 ///
 /// The log and the committed offsets are searched only if something shows that data may be gone. A
 /// healthy store therefore costs little more than its simulated startup.
@@ -32,13 +32,7 @@ pub(crate) fn assess_unrepaired(
     let outcome = &*options.input_for_advice(&recovery.outcome);
     let rules = destruction_rules(store, recovery, options)?;
     let mut fingerprints = Fingerprints::default();
-    let visit = &mut |loss: Loss| {
-        if rules.erases(&loss) {
-            fingerprints.destroyed.add_loss(&loss);
-        } else if rules.hides(&loss) {
-            fingerprints.hidden.add_loss(&loss);
-        }
-    };
+    let visit = &mut |loss: Loss| fingerprints.add_loss(&rules, &loss);
     let scope = AssessmentScope::default();
     let is_searched = outcome.end.is_loaded()
         && Evidence::from_capsule_if_options_match(store, options).is_none()
@@ -54,11 +48,7 @@ pub(crate) fn assess_unrepaired(
         (plan, rules.deletions.clone())
     };
     for deletion in deletions {
-        let fingerprint = match deletion.destroyed.hidden_messages {
-            0 => &mut fingerprints.destroyed,
-            _ => &mut fingerprints.hidden,
-        };
-        fingerprint.add(deletion.log.as_str(), &deletion.identity);
+        fingerprints.add_deletion(&rules, &deletion);
     }
     let mut plans = [plan];
     let mut all = problems::combine(outcome, &mut plans, Vec::new());

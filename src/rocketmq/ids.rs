@@ -30,6 +30,7 @@ pub(crate) const REPAIR_QUEUES_EXCEPT_IDLE: &str = "queues-except-idle";
 pub(crate) const REPAIR_QUEUES_WHOLE: &str = "queues-whole";
 pub(crate) const REPAIR_QUEUES_WITHOUT_DELETED: &str = "queues-without-deleted";
 pub(crate) const REPAIR_REFETCH: &str = "refetch";
+pub(crate) const REPAIR_RETENTION_RAISED: &str = "retention-raised";
 pub(crate) const REPAIR_SCAN_LIMIT_RAISED: &str = "scan-limit-raised";
 pub(crate) const REPAIR_TIMER_SLOTS_CLEARED: &str = "timer-slots-cleared";
 pub(crate) const REPAIR_TIMER_LIMIT_RAISED: &str = "timer-limit-raised";

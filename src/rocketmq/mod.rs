@@ -278,12 +278,16 @@ fn analyse_deferred_delivery(
     release: &Release,
 ) {
     let _ = timer::simulate_recovery(store, recovery, options, release);
+    let settings = settings_of(store, options);
+    let is_slave = open::replication::is_fixed_slave(store, options, &settings);
+    if let Some(at) = options.at.filter(|_| !is_slave) {
+        let _ = redelivery::add_expired_transactions(store, recovery, release, &settings, at);
+    }
     if options.omits_side_effects {
         return;
     }
     let _ = redelivery::add_duplicate_delivery_findings(store, recovery, release);
-    let settings = settings_of(store, options);
-    if open::replication::is_fixed_slave(store, options, &settings) {
+    if is_slave {
         // A slave delivers none of these messages, and copies `delayOffset.json` from its master.
         let findings = &mut recovery.outcome.findings;
         findings.retain(|finding| !redelivery::MASTER_ONLY_FINDINGS.contains(&finding.id.as_str()));

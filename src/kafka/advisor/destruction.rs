@@ -2,12 +2,14 @@
 
 use crate::decode::num::pos_of;
 use crate::kafka::analysis::consumer::{LoadedBroker, ServedPartition};
-use crate::kafka::analysis::{metadata, tiered};
-use crate::kafka::format::layout;
+use crate::kafka::analysis::{metadata, stray, tiered};
+use crate::kafka::format::layout::{self, DirSuffix};
+use crate::kafka::topics;
 use crate::model::Outcome;
 use crate::model::result::destruction::{Deletion, Destruction, DestructionRules};
 use crate::model::result::effects::ReplicationRole;
 use crate::store::StorePath;
+use std::collections::BTreeSet;
 
 pub(super) fn rules(outcome: &Outcome, loaded: &LoadedBroker) -> DestructionRules {
     // Later versions only rename a stray partition. If the metadata is lost, however, clients
@@ -30,12 +32,51 @@ pub(super) fn rules(outcome: &Outcome, loaded: &LoadedBroker) -> DestructionRule
         renames_deleted_logs: loaded.policy.knows_stray,
         remains_from: None,
         displaced_from: None,
+        expired: BTreeSet::new(),
         offsets_topic: Some(layout::GROUPS_TOPIC),
         deletions: (truncated_metadata(outcome).into_iter())
             .filter(|_| !loaded.has_other_controllers)
             .chain(tiered::remote_deletions(loaded))
+            .chain(earlier_strays(loaded))
             .collect(),
     }
+}
+
+/// Returns the records that an earlier startup has set aside, unless another replica serves their
+/// partition. Every new record makes it harder to bring them back.
+fn earlier_strays(loaded: &LoadedBroker) -> Vec<Deletion> {
+    let Some(cause) = stray::earlier_stray_partitions_finding(loaded) else {
+        return Vec::new();
+    };
+    let has_other_replica = |stray: &ServedPartition| {
+        loaded.partitions.iter().any(|log| {
+            log.name.mark == DirSuffix::None
+                && !log.is_stray
+                && (&log.name.topic, log.name.partition)
+                    == (&stray.name.topic, stray.name.partition)
+                && matches!(
+                    log.replication,
+                    ReplicationRole::Follower | ReplicationRole::Source
+                )
+        })
+    };
+    let strays = stray::earlier_stray_partitions(loaded).filter(|log| !has_other_replica(log));
+    let deletions = strays.map(|log| {
+        let mut destroyed = Destruction::default();
+        let count = if topics::is_internal(&log.name.topic) {
+            &mut destroyed.unreadable_internal
+        } else {
+            &mut destroyed.unreadable_messages
+        };
+        *count = pos_of(log.end.saturating_sub(log.start));
+        Deletion {
+            cause: cause.clone(),
+            log: log.dir.clone(),
+            identity: [log.start, log.end],
+            destroyed,
+        }
+    });
+    deletions.collect()
 }
 
 fn truncated_metadata(outcome: &Outcome) -> Option<Deletion> {

@@ -1,25 +1,32 @@
 //! Decides whether retention after startup is routine, or a cost of the outage or of the settings.
 
 use crate::broker::advisor::SimulatedStartup;
-use crate::collections::SortedMap;
+use crate::collections::{SortedMap, SortedSet};
 use crate::contents::consumer_offsets::ConsumerOffsets;
+use crate::decode::num::pos_of;
 use crate::facts;
-use crate::kafka::analysis::consumer::{LoadedBroker, ServedPartition, batch_timestamp_at_offset};
+use crate::kafka::analysis::consumer::{
+    LoadedBroker, ServedPartition, batch_timestamp_at_offset, first_delivered_offset,
+};
 use crate::kafka::analysis::retention::{downtime, newest_record_timestamp};
 use crate::kafka::format::layout::DirSuffix;
 use crate::kafka::history::written_ms;
 use crate::kafka::ids;
 use crate::kafka::startup::StartupContext;
 use crate::kafka::startup::segment::LogSegment;
+use crate::model::result::destruction::{Deletion, Destruction};
 use crate::model::retention::{DeletionReason, Downtime, RetentionForecast};
 use crate::model::{Finding, Severity};
 use crate::store::ReadError;
+use std::ops::Range;
 
 /// What the forecast of retention means for the advice.
 #[derive(Default)]
 pub(super) struct Expiry {
     /// Present if retention deletes records that a broker which never stopped would have delivered.
     pub cost_of_downtime: Option<Finding>,
+    /// The records of each partition that expire unread for a group that was keeping up.
+    pub unread: Vec<Deletion>,
     /// Present if the files show that the broker ran with limits that the input does not have.
     pub doubt: Option<Finding>,
 }
@@ -61,13 +68,16 @@ pub(super) fn assess_expiry(
         };
         let is_overdue = deletions.are_overdue(&mut broker);
         let groups = committed.get(&(log.name.topic.as_str(), log.name.partition));
-        if is_overdue && knows_limits
-            || deletions.hit_active_group(&mut broker, groups.map_or(&[], Vec::as_slice))?
-        {
-            return Ok(Expiry {
-                cost_of_downtime: Some(finding.clone().caused_by_downtime()),
-                doubt: None,
-            });
+        let unread = deletions.lost_to_outage(&mut broker, groups.map_or(&[], Vec::as_slice))?;
+        if is_overdue && knows_limits || unread.is_some() {
+            let cost = finding.clone().caused_by_downtime();
+            expiry.unread.extend(unread.map(|offsets| Deletion {
+                cause: cost.clone(),
+                log: log.dir.clone(),
+                identity: [offsets.start, offsets.end],
+                destroyed: Destruction::expiring(pos_of(offsets.end.saturating_sub(offsets.start))),
+            }));
+            expiry.cost_of_downtime = Some(cost);
         }
         if is_overdue && expiry.doubt.is_none() {
             let facts = facts! { path = &log.dir };
@@ -76,6 +86,7 @@ pub(super) fn assess_expiry(
             );
         }
     }
+    expiry.doubt.take_if(|_| expiry.cost_of_downtime.is_some());
     Ok(expiry)
 }
 
@@ -117,29 +128,31 @@ impl Deletions<'_> {
             || !limits.is_bytes_overridden && excess > 1 && excess > self.log.segments.len() / 2
     }
 
-    /// Returns true if records expire unread for a group that was keeping up. A log does not grow
+    /// Returns the offsets that expire unread for a group that was keeping up. A log does not grow
     /// during an outage, so its size limit does not count.
-    fn hit_active_group(
+    fn lost_to_outage(
         &self,
         broker: &mut StartupContext<'_>,
         committed: &[i64],
-    ) -> Result<bool, ReadError> {
+    ) -> Result<Option<Range<i64>>, ReadError> {
         let Some(last) = self.segments(DeletionReason::Age).last() else {
-            return Ok(false);
+            return Ok(None);
         };
         let mut log = self.log.clone();
         let kept = log.segments.keys().find(|base| **base > last.base_offset);
         let expiring = log.start..kept.copied().unwrap_or(log.end);
-        let Some(&offset) = committed
-            .iter()
-            .filter(|offset| expiring.contains(offset))
-            .max()
-        else {
-            return Ok(false);
-        };
-        let waiting_since = batch_timestamp_at_offset(broker, &mut log, offset)?;
-        Ok(self
-            .downtime
-            .is_to_blame(waiting_since.filter(|time| *time > 0)))
+        let unread = committed.iter().filter(|offset| expiring.contains(offset));
+        for &offset in SortedSet::from_iter(unread) {
+            // A group has read everything if only the markers of transactions follow its offset.
+            let next = first_delivered_offset(broker, &mut log, offset)?.unwrap_or(offset);
+            if next >= expiring.end {
+                break;
+            }
+            let waiting_since = batch_timestamp_at_offset(broker, &mut log, next)?;
+            if (self.downtime).is_to_blame(waiting_since.filter(|time| *time > 0)) {
+                return Ok(Some(next..expiring.end));
+            }
+        }
+        Ok(None)
     }
 }

@@ -70,6 +70,12 @@ pub(super) fn assess_impact(
     let cost_of_downtime = expiry
         .cost_of_downtime
         .filter(|_| required_repair.is_none());
+    deletions.extend(
+        expiry
+            .unread
+            .into_iter()
+            .filter(|_| deletes && cost_of_downtime.is_some()),
+    );
     let outcome = &recovery.outcome;
     let reported = outcome.findings.iter().chain(&offsets.findings);
     let history = history::summarize(reported.clone().chain(&expiry.doubt));

@@ -135,14 +135,21 @@ fn has_user_records(log: &ServedPartition) -> bool {
         && !topics::is_internal(&log.name.topic)
 }
 
-/// Reports the partitions that an earlier startup has renamed to `-stray` and that hold records.
+/// Yields the partitions that an earlier startup has renamed to `-stray` and that hold records.
 /// Those that the cluster has retired are left out.
-pub(crate) fn earlier_stray_partitions_finding(loaded: &LoadedBroker) -> Option<Finding> {
-    let strays = loaded
+pub(crate) fn earlier_stray_partitions(
+    loaded: &LoadedBroker,
+) -> impl Iterator<Item = &ServedPartition> + Clone {
+    loaded
         .partitions
         .iter()
         .filter(|log| !loaded.history.retired.contains(&log.dir))
-        .filter(|log| log.name.mark == DirSuffix::Stray && log.end > log.start);
+        .filter(|log| log.name.mark == DirSuffix::Stray && log.end > log.start)
+}
+
+/// Reports the [`earlier_stray_partitions`].
+pub(crate) fn earlier_stray_partitions_finding(loaded: &LoadedBroker) -> Option<Finding> {
+    let strays = earlier_stray_partitions(loaded);
     let user_partition = strays
         .clone()
         .find(|log| !topics::is_internal(&log.name.topic));

@@ -213,6 +213,9 @@ findings! {
     [AsMaster, Unserved, Measured, Restore] {
         pub(crate) POSITIONS_TOPICS_GONE = "positions-topics-gone" in Topics,
     }
+    [AsMaster, Unserved, Measured, Configure] {
+        pub(crate) TRANSACTIONS_EXPIRE = "transactions-expire" as UnreadExpires,
+    }
     [AsMaster, Unserved, Measured, Precaution] {
         pub(crate) DELAY_OFFSET_STUCK = "delay-offset-stuck",
         pub(crate) DELAY_OFFSET_UNSET = "delay-offset-unset" in CommittedOffsets,

@@ -6,6 +6,7 @@ use super::effects::ReplicationRole;
 use super::losses::{Loss, LossFate, LossKind};
 use crate::collections::SortedMap;
 use crate::decode::hex;
+use crate::decode::num::long_of;
 use crate::model::Finding;
 use crate::store::StorePath;
 use sha2::{Digest, Sha256};
@@ -22,6 +23,12 @@ pub struct Destruction {
     /// The broker's other records by their topic, such as the state of transactions.
     pub internal_records: BTreeMap<String, u64>,
     pub(crate) hidden_messages: u64,
+    /// The user messages that consumers would have received, had the broker not been down so long.
+    pub(crate) expired_messages: u64,
+    /// The other intact user messages that stay on disk, and that consumers cannot receive.
+    pub(crate) unreadable_messages: u64,
+    /// The same for the records of the broker's own topics.
+    pub(crate) unreadable_internal: u64,
     /// The records that an earlier startup has truncated already. They are not destroyed again.
     pub(crate) remains: u64,
     /// True if some of the records stay on disk, in partitions that the broker renames.
@@ -34,6 +41,14 @@ impl Destruction {
     pub(crate) fn hiding(hidden_messages: u64) -> Self {
         Self {
             hidden_messages,
+            ..Self::default()
+        }
+    }
+
+    /// Returns the cost of an outage during which this many unread user messages have expired.
+    pub(crate) fn expiring(expired_messages: u64) -> Self {
+        Self {
+            expired_messages,
             ..Self::default()
         }
     }
@@ -68,6 +83,9 @@ impl Destruction {
         add_to(&mut self.committed_offsets, other.committed_offsets);
         add_to(&mut self.metadata_records, other.metadata_records);
         add_to(&mut self.hidden_messages, other.hidden_messages);
+        add_to(&mut self.expired_messages, other.expired_messages);
+        add_to(&mut self.unreadable_messages, other.unreadable_messages);
+        add_to(&mut self.unreadable_internal, other.unreadable_internal);
         add_to(&mut self.remains, other.remains);
         self.is_set_aside |= other.is_set_aside;
         for (topic, records) in &other.internal_records {
@@ -105,6 +123,8 @@ pub struct DestructionRules {
     /// The offset from which new messages displace those that a queue lacks, by the queue's name.
     /// It is 0 for an unlisted queue. There is no map if this node assigns no queue offsets.
     pub(crate) displaced_from: Option<BTreeMap<String, i64>>,
+    /// The log offsets of the messages that the broker discards because they are overdue.
+    pub(crate) expired: BTreeSet<i64>,
     pub(crate) deletions: Vec<Deletion>,
 }
 
@@ -142,6 +162,31 @@ impl DestructionRules {
             && self.displaced_from.as_ref().is_some_and(is_displaced)
     }
 
+    /// Returns true if `loss` is intact, and stays on disk without being delivered.
+    fn withholds(&self, loss: &Loss) -> bool {
+        matches!(loss.fate, LossFate::Unreachable | LossFate::Undelivered)
+            && loss.readable
+            && !loss.refetched
+            && loss.kind != Some(LossKind::Aborted)
+            && !self.erases(loss)
+    }
+
+    /// Returns true if the broker withholds `loss` only because of the outage.
+    fn has_expired(&self, loss: &Loss) -> bool {
+        let offset = loss.physical_offset;
+        self.withholds(loss)
+            && loss.is_user_message()
+            && offset.is_some_and(|offset| self.expired.contains(&offset))
+    }
+
+    /// Returns true if another node can lead `log`, and then serves its messages instead.
+    fn may_follow(&self, log: &StorePath) -> bool {
+        matches!(
+            self.roles.get(log),
+            Some(ReplicationRole::Follower | ReplicationRole::Elected)
+        )
+    }
+
     fn is_remains(&self, loss: &Loss) -> bool {
         let offsets = self.remains_from.zip(loss.physical_offset);
         offsets.is_some_and(|(remains, offset)| offset >= remains)
@@ -157,6 +202,11 @@ impl DestructionRules {
             _ if self.hides(loss) && loss.is_user_message() => {
                 destroyed.add(&Destruction::hiding(records));
             }
+            _ if self.has_expired(loss) => add_to(&mut destroyed.expired_messages, records),
+            _ if self.withholds(loss) && loss.is_user_message() => {
+                add_to(&mut destroyed.unreadable_messages, records);
+            }
+            _ if self.withholds(loss) => add_to(&mut destroyed.unreadable_internal, records),
             _ if !self.erases(loss) => {}
             _ if self.offsets_topic == Some(loss.topic.as_str()) => {
                 add_to(&mut destroyed.committed_offsets, records);
@@ -168,12 +218,74 @@ impl DestructionRules {
     }
 }
 
-/// Identifies what a startup destroys, and apart from that what it hides. Released tokens cover
-/// only the former.
+/// Identifies each kind of loss of a startup apart from the others, because a token accepts only
+/// the kinds for which it was printed.
 #[derive(Clone, Default)]
 pub(crate) struct Fingerprints {
     pub destroyed: Fingerprint,
     pub hidden: Fingerprint,
+    pub unreadable: Fingerprint,
+    /// What expires in the logs that only this node can lead.
+    pub expired: Expiry,
+    /// What expires in the other logs. It is lost only if this node comes to lead them.
+    pub expired_as_leader: Expiry,
+}
+
+/// The unread messages that expire because of an outage.
+#[derive(Clone, Default)]
+pub(crate) struct Expiry {
+    pub messages: u64,
+    pub logs: BTreeSet<String>,
+    pub fingerprint: Fingerprint,
+}
+
+impl Fingerprints {
+    pub fn add_loss(&mut self, rules: &DestructionRules, loss: &Loss) {
+        let fingerprint = if rules.erases(loss) {
+            &mut self.destroyed
+        } else if rules.hides(loss) {
+            &mut self.hidden
+        } else if rules.has_expired(loss) {
+            self.count_expired(rules, &loss.log(), loss.messages())
+        } else if rules.withholds(loss) {
+            self.unreadable.add("", &[long_of(loss.more)]);
+            &mut self.unreadable
+        } else {
+            return;
+        };
+        fingerprint.add_loss(loss);
+    }
+
+    pub fn add_deletion(&mut self, rules: &DestructionRules, deletion: &Deletion) {
+        let cost = &deletion.destroyed;
+        let fingerprint = if cost.expired_messages > 0 {
+            self.count_expired(rules, &deletion.log, cost.expired_messages)
+        } else if cost.hidden_messages > 0 {
+            &mut self.hidden
+        } else if cost.unreadable_messages > 0 || cost.unreadable_internal > 0 {
+            &mut self.unreadable
+        } else {
+            &mut self.destroyed
+        };
+        fingerprint.add(deletion.log.as_str(), &deletion.identity);
+    }
+
+    /// Counts expired `messages` of `log`, and returns the fingerprint to which they belong.
+    fn count_expired(
+        &mut self,
+        rules: &DestructionRules,
+        log: &StorePath,
+        messages: u64,
+    ) -> &mut Fingerprint {
+        let expiry = if rules.may_follow(log) {
+            &mut self.expired_as_leader
+        } else {
+            &mut self.expired
+        };
+        add_to(&mut expiry.messages, messages);
+        expiry.logs.insert(log.to_string());
+        &mut expiry.fingerprint
+    }
 }
 
 /// Identifies a loss. Operators keep its token in their settings, so the bytes that are hashed must

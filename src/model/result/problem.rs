@@ -240,8 +240,10 @@ impl Problem {
 
     /// Returns true if only the time since the shutdown causes the problem.
     pub(crate) fn is_downtime(&self) -> bool {
-        // A repair can postpone the expiry by changing a file.
-        let postpones = |it: &Remedy| it.is_for_downtime() || matches!(it, Remedy::Repair { .. });
+        // A plan can postpone the expiry by changing a file or a setting.
+        let postpones = |it: &Remedy| {
+            it.is_for_downtime() || matches!(it, Remedy::Repair { .. } | Remedy::Settings { .. })
+        };
         self.cause.kind == CauseKind::Finding
             && self.findings.first().is_some_and(Finding::is_about_expiry)
             && self.remedies.iter().all(postpones)

@@ -9,10 +9,12 @@ use crate::broker::RecoveryOptions;
 use crate::broker::advisor::{SimulatedStartup, StartupImpact};
 use crate::collections::SortedSet;
 use crate::contents::consumer_offsets::ConsumerOffsets;
+use crate::decode::num::pos_of;
 use crate::facts;
 use crate::model::effect::{Cure, When};
 use crate::model::harm::Harm;
 use crate::model::result::claim::contradiction;
+use crate::model::result::destruction::{Deletion, Destruction};
 use crate::model::result::effects::{ReplicationRole, StartupSideEffects};
 use crate::model::result::losses::{Loss, LossCount, LossFate};
 use crate::model::result::plan::{ONLY_WITHOUT_REPLICAS, Repair};
@@ -31,12 +33,13 @@ use crate::rocketmq::open::detect_version::detect_version;
 use crate::rocketmq::open::{parts, replication};
 use crate::rocketmq::options::Settings;
 use crate::rocketmq::options::file::{unset_format_finding, unset_size_finding};
+use crate::rocketmq::redelivery::{RETENTION_SETTING, keep_transactions};
 use crate::rocketmq::rehearsal::Stops;
 use crate::rocketmq::release::Release;
 use crate::rocketmq::startup::PROCESS_OFFSET;
 use crate::rocketmq::startup::metadata::config;
 use crate::rocketmq::{consumer_offsets, delay_offsets, early_delivery, ids, repairs};
-use crate::store::ReadError;
+use crate::store::{ReadError, StorePath};
 
 /// Totals over the messages that a startup loses.
 #[derive(Default)]
@@ -59,7 +62,7 @@ struct LossTotals {
 }
 
 impl LossTotals {
-    fn add(&mut self, loss: &Loss) {
+    fn add(&mut self, loss: &Loss, has_expired: bool) {
         self.count.add(loss);
         if loss.refetched {
             return;
@@ -73,7 +76,9 @@ impl LossTotals {
         ) {
             self.log_lacks_messages = true;
         }
-        if loss.topic == topics::HALF && loss.is_user_message() && loss.fate.is_loss() {
+        // The finding about the outage counts the transactions that have only expired.
+        let is_lost_half = loss.topic == topics::HALF && loss.is_user_message() && !has_expired;
+        if is_lost_half && loss.fate.is_loss() {
             self.undecided_transactions = self.undecided_transactions.saturating_add(1);
         }
         if !loss.readable {
@@ -114,13 +119,33 @@ fn total_losses(
         unserved: UnservedMessages::if_needed(startup),
         ..LossTotals::default()
     };
+    let memory = (startup.started.memory).downcast_ref::<BrokerStateAfterStartup>();
     let count_and_visit = &mut |loss: Loss| {
-        totals.add(&loss);
+        let offset = loss.physical_offset.zip(memory);
+        totals.add(
+            &loss,
+            offset.is_some_and(|(offset, memory)| memory.expired.contains(&offset)),
+        );
         visit(loss);
     };
     let (store, recovery) = (startup.examined, startup.started);
     let scan = visit_annotated_losses(store, recovery, options, count_and_visit, progress)?;
     Ok((totals, scan))
+}
+
+/// Returns the unread messages that retention deletes because of the outage, if `finding` has any.
+fn unread_expiry(finding: &Finding) -> Option<Deletion> {
+    if finding.id != ids::POSITIONS_UNREAD_GOES {
+        return None;
+    }
+    let number = |name: &str| finding.facts.get(name).and_then(Fact::as_number);
+    let messages = number("outage").filter(|messages| *messages > 0)?;
+    Some(Deletion {
+        cause: finding.clone(),
+        log: StorePath::new(""),
+        identity: [number("end")?, messages],
+        destroyed: Destruction::expiring(pos_of(messages)),
+    })
 }
 
 /// The results of the analyses from which the impact of one startup is derived.
@@ -247,6 +272,10 @@ impl<'s> ImpactAnalysis<'s> {
             ),
             history_of(ids::QUEUE_OUTLIVED, Severity::Warning, &defects.outlived),
         ];
+        let retention_hours = self.retention_hours(&findings);
+        let kept_transactions = contradiction(&findings, &[ids::TRANSACTIONS_EXPIRE])
+            .and(retention_hours.clone())
+            .map(keep_transactions);
         Ok(StartupImpact {
             committed_offsets: self.offsets.committed_offsets(),
             blocking: self.stops.entries,
@@ -260,12 +289,17 @@ impl<'s> ImpactAnalysis<'s> {
                     .chain(of_queues.iter().flatten()),
             ),
             stalls: findings.iter().any(Finding::predicts_hang),
-            retention: self.retention_setting(&findings).into_iter().collect(),
+            retention: (retention_hours.into_iter())
+                .filter(|_| self.retention.log_files_deleted() > 0)
+                .map(|hours| (RETENTION_SETTING.to_owned(), hours))
+                .collect(),
+            deletions: findings.iter().filter_map(unread_expiry).collect(),
             findings,
             resolved,
-            needs_finishing: is_master && lowered_offsets.is_some(),
+            needs_finishing: is_master && lowered_offsets.is_some() || kept_transactions.is_some(),
             finishing_repairs: (lowered_offsets.into_iter())
                 .chain(self.corrected_delay_offsets())
+                .chain(kept_transactions)
                 .collect(),
             prefers_restore: self.prefers_restore(),
             ineffective_repairs: self.ineffective_repairs(),
@@ -558,17 +592,14 @@ impl<'s> ImpactAnalysis<'s> {
         }
     }
 
-    /// Returns the setting that keeps retention from deleting log files soon after the startup, if
-    /// one of the open `findings` asks for it.
-    fn retention_setting(&self, findings: &[Finding]) -> Option<(String, String)> {
-        if self.retention.log_files_deleted() == 0 {
-            return None;
-        }
-        let mut costs = findings.iter().filter(|finding| finding.is_serious());
-        costs.find(|finding| finding.facts.contains_key("enough"))?;
-        let mut forecast = self.retention.findings.iter();
-        let hours = forecast.find_map(|finding| finding.facts.get("enough"))?;
-        Some(("fileReservedTime".to_owned(), hours.to_string()))
+    /// Returns the retention time that keeps whatever has expired, if one of the open `findings`
+    /// asks for a longer one.
+    fn retention_hours(&self, findings: &[Finding]) -> Option<String> {
+        let hours = |finding: &Finding| finding.facts.get("enough")?.to_string().parse().ok();
+        let costs = findings.iter().filter(|finding| finding.is_serious());
+        let needed: i64 = costs.filter_map(hours).max()?;
+        let of_files = self.retention.findings.iter().filter_map(hours);
+        Some(of_files.fold(needed, i64::max).to_string())
     }
 
     /// Without `checkpoint`, the scan begins at the first file and the confirm offset is 0. That

@@ -81,9 +81,11 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
         let role = replication::replication_role(store, options, &settings);
         // A slave takes each queue offset from its master, so its queues can be rebuilt later.
         let is_slave = replication::is_fixed_slave(store, options, &settings);
+        let memory = started.memory.downcast_ref::<BrokerStateAfterStartup>();
         Ok(DestructionRules {
             roles: [(StorePath::new(""), role)].into(),
             displaced_from: queue_gaps::displaced_offsets(started).filter(|_| !is_slave),
+            expired: memory.map(|it| it.expired.clone()).unwrap_or_default(),
             ..DestructionRules::default()
         })
     }

@@ -333,6 +333,7 @@ impl StartupContext<'_> {
             timer_queue: self.observations.timer_queue,
             // The recovery of the timer is simulated later, and fills this set.
             undelivered: BTreeSet::new(),
+            expired: BTreeSet::new(),
             timer_follows_queue: false,
             timer_deliveries: Vec::new(),
             destroyed_deliveries: Default::default(),

@@ -41,6 +41,11 @@ pub(crate) fn retention_ms(settings: &Settings) -> i64 {
     i64::from(settings.file_reserved_time).saturating_mul(HOUR)
 }
 
+/// Returns the retention time, in hours, that keeps data of the time `written` for one more week.
+pub(crate) fn hours_for_another_week(written: i64, now: i64) -> i64 {
+    (now.saturating_sub(written) / HOUR).saturating_add(WEEK_HOURS)
+}
+
 /// The number of retention checks in the first hour after startup.
 const CHECKS_IN_FIRST_HOUR: usize = 355;
 /// The maximum number of files that one retention check deletes.
@@ -92,8 +97,7 @@ impl<'r> LogFileAges<'r> {
     /// Returns the retention time, in hours, that keeps a file for one more week after `now`.
     pub fn hours_to_keep_another_week(&mut self, file: usize, now: i64) -> Result<i64, ReadError> {
         let write_time = self.last_write_time(file)?.unwrap_or(now);
-        let age_hours = now.saturating_sub(write_time) / HOUR;
-        Ok(age_hours.saturating_add(WEEK_HOURS))
+        Ok(hours_for_another_week(write_time, now))
     }
 
     fn modification_time(&self, file: usize) -> Option<i64> {

@@ -3,6 +3,7 @@
 
 use super::{UNKNOWN_TIME, resume};
 use crate::broker::RecoveryOptions;
+use crate::collections::SortedMap;
 use crate::contents::consumer_offsets::{
     ConsumerOffsets, GroupProgress, MessageSpan, RetentionDeadline,
 };
@@ -40,8 +41,26 @@ struct UnreadMessages<'g> {
     messages: u64,
     first_time: Option<i64>,
     last_time: Option<i64>,
-    /// True if the group would have read some of them, had the broker not stopped.
-    was_keeping_up: bool,
+    /// The messages of each queue in which the group was keeping up. It would have read them, had
+    /// the broker not stopped.
+    lost_to_outage: Vec<((&'g str, i32), u64)>,
+}
+
+impl UnreadMessages<'_> {
+    fn was_keeping_up(&self) -> bool {
+        self.lost_to_outage.iter().any(|(_, count)| *count > 0)
+    }
+}
+
+/// Counts the messages that any group loses to the outage. The expired messages of a queue end at
+/// the same offset for every group, so the largest count includes the others.
+fn count_lost_to_outage(groups: &[UnreadMessages<'_>]) -> u64 {
+    let mut by_queue = SortedMap::new();
+    for (queue, count) in groups.iter().flat_map(|group| &group.lost_to_outage) {
+        let most = by_queue.entry(*queue).or_insert(0);
+        *most = (*count).max(*most);
+    }
+    by_queue.into_values().fold(0, u64::saturating_add)
 }
 
 impl<'r> UnreadMessageRetention<'r> {
@@ -118,18 +137,19 @@ impl<'r> UnreadMessageRetention<'r> {
         downtime: Downtime,
     ) -> Result<Option<UnreadMessages<'g>>, ReadError> {
         let mut spans = Vec::new();
-        let mut was_keeping_up = false;
+        let mut lost_to_outage = Vec::new();
         for row in rows {
             if let Some(span) = self.unread_in_queue(row, log_end)? {
-                was_keeping_up |=
-                    !resume::is_below_minimum(row) && downtime.is_to_blame(span.first_time);
+                if !resume::is_below_minimum(row) && downtime.is_to_blame(span.first_time) {
+                    lost_to_outage.push(((row.topic.as_str(), row.queue_id), span.messages));
+                }
                 spans.push(span);
             }
         }
         let messages = spans.iter().map(|span| span.messages);
         let unread = rows.first().map(|row| UnreadMessages {
             group: &row.group,
-            was_keeping_up,
+            lost_to_outage,
             messages: messages.fold(0, u64::saturating_add),
             first_time: spans.iter().filter_map(|span| span.first_time).min(),
             last_time: spans.iter().filter_map(|span| span.last_time).max(),
@@ -249,7 +269,7 @@ impl<'r> UnreadMessageRetention<'r> {
         }
         let Some(worst) = unread
             .iter()
-            .max_by_key(|group| (group.was_keeping_up, group.messages))
+            .max_by_key(|group| (group.was_keeping_up(), group.messages))
         else {
             findings.add_with_origin(
                 ids::POSITIONS_OLD_GOES,
@@ -264,10 +284,12 @@ impl<'r> UnreadMessageRetention<'r> {
             groups = unread.len(),
             group = Fact::group(worst.group),
             messages = worst.messages,
+            outage = count_lost_to_outage(&unread),
+            end = expired.end_offset,
             first = worst.first_time.unwrap_or(UNKNOWN_TIME),
             last = worst.last_time.unwrap_or(UNKNOWN_TIME),
         });
-        let is_avoidable = worst.was_keeping_up || is_overdue && self.knows_retention_time;
+        let is_avoidable = worst.was_keeping_up() || is_overdue && self.knows_retention_time;
         findings
             .about(Scope::group(worst.group))
             .affecting(worst.messages)

@@ -45,8 +45,10 @@ pub(crate) struct BrokerStateAfterStartup {
     pub(crate) checkpoint_time: Option<i64>,
     /// The offsets of the timer topic's queue after `load()`, or `None` if there was no such queue.
     pub timer_queue: Option<LogEnds>,
-    /// The log offsets of the timer messages that are never delivered.
+    /// The log offsets of the timer and half messages that are never delivered.
     pub undelivered: BTreeSet<i64>,
+    /// Those of the [`Self::undelivered`] messages that an earlier startup would have delivered.
+    pub expired: BTreeSet<i64>,
     /// True if the timer's deliveries were simulated, and it will skip no new entry of its queue.
     pub timer_follows_queue: bool,
     /// The pointers that the timer will follow.

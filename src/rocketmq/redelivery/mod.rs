@@ -8,8 +8,10 @@
 //! Source: `ScheduleMessageService#executeOnTimeUp`, `TransactionalMessageServiceImpl#check` (4.9
 //! and 5.x).
 
+mod expired;
 mod skipped;
 
+pub(super) use expired::{RETENTION_SETTING, add_expired_transactions, keep_transactions};
 pub(super) use skipped::{LostRecords, SkippedMessages};
 
 use super::consumer_offsets::tables;
@@ -47,6 +49,9 @@ pub(crate) const MASTER_ONLY_FINDINGS: [&str; 6] = [
 /// The maximum number of messages that are read from one queue. This is enough, because after a
 /// crash the broker reprocesses only the last few seconds of messages.
 const MAX_READS_PER_QUEUE: i64 = 200_000;
+
+/// The default of `transactionCheckMax`, as the property `TRANSACTION_CHECK_TIMES` has it.
+const LAST_CHECK: &[u8] = b"15";
 
 /// The id of the only queue of the half topic and of the op topic.
 const TRANSACTION_QUEUE: i32 = 0;
@@ -153,6 +158,7 @@ fn duplicates_finding(id: &str, duplicates: &[&DelayedOrHalfMessage]) -> Option<
 const NO_DUE_TIME: i64 = 0;
 
 /// A delayed or half message that the broker will store under its real topic after startup.
+#[derive(Clone)]
 struct DelayedOrHalfMessage {
     /// The real topic and queue.
     queue: (String, i32),
@@ -178,6 +184,12 @@ impl DelayedOrHalfMessage {
             not_before: record.store_timestamp?.max(due),
             location: record.place.clone(),
         })
+    }
+
+    /// In a shifted queue, the entry is not at the offset that the message has stored.
+    fn at_entry(mut self, queue_offset: i64) -> Self {
+        self.source.1 = queue_offset;
+        self
     }
 }
 
@@ -292,7 +304,8 @@ impl QueueReader<'_> {
         let mut undecided = Vec::new();
         for offset in half_offsets.filter(|offset| !decided.contains(offset)) {
             if let Some(record) = self.read(topics::HALF, TRANSACTION_QUEUE, offset)? {
-                undecided.extend(DelayedOrHalfMessage::from_record(&record, NO_DUE_TIME));
+                let half = DelayedOrHalfMessage::from_record(&record, NO_DUE_TIME);
+                undecided.extend(half.map(|half| half.at_entry(offset)));
             }
         }
         Ok(undecided)

@@ -4,7 +4,7 @@
 //! counts a message as handled, although the record that handled it never reached the disk.
 
 use super::{
-    DelayedOrHalfMessage, NO_DUE_TIME, QueueReader, TRANSACTION_QUEUE,
+    DelayedOrHalfMessage, LAST_CHECK, NO_DUE_TIME, QueueReader, TRANSACTION_QUEUE,
     read_transaction_check_offsets,
 };
 use crate::broker::RecoveryResult;
@@ -28,8 +28,6 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 /// The check gives up a half message after `fileReservedTime`, which is at least an hour. It stores
 /// a younger one again in each round.
 const MAX_HALF_AGE_MS: i64 = 60 * 60_000;
-/// The default of `transactionCheckMax`, as the property `TRANSACTION_CHECK_TIMES` has it.
-const LAST_CHECK: &[u8] = b"15";
 
 /// The keys of this many lost messages are kept. The others count as unidentified.
 const MAX_LOST_KEYS: usize = 100_000;
@@ -212,14 +210,6 @@ fn places_of_halves(store: &Store) -> Result<SortedSet<HalfPlace>, ReadError> {
         Ok(())
     })?;
     Ok(places)
-}
-
-impl DelayedOrHalfMessage {
-    /// In a shifted queue, the entry is not at the offset that the message has stored.
-    fn at_entry(mut self, queue_offset: i64) -> Self {
-        self.source.1 = queue_offset;
-        self
-    }
 }
 
 impl QueueReader<'_> {

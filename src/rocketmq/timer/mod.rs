@@ -74,6 +74,8 @@ struct TimerOutcome {
     write_positions: Option<SortedMap<StorePath, u64>>,
     /// The commit log offsets of the messages that will never be delivered.
     undelivered: BTreeSet<i64>,
+    /// See [`BrokerStateAfterStartup::expired`].
+    expired: BTreeSet<i64>,
     /// See [`BrokerStateAfterStartup::timer_follows_queue`].
     follows_queue: bool,
     /// See [`BrokerStateAfterStartup::timer_deliveries`].
@@ -123,6 +125,7 @@ fn add_to_recovery(recovery: &mut RecoveryResult, timer: TimerOutcome) {
         .and_then(|memory| memory.downcast_mut::<BrokerStateAfterStartup>());
     if let Some(memory) = memory {
         memory.undelivered = timer.undelivered;
+        memory.expired = timer.expired;
         memory.timer_follows_queue = timer.follows_queue;
         memory.timer_deliveries = timer.deliveries;
         memory.destroyed_deliveries = timer.destroyed_deliveries;
@@ -197,6 +200,9 @@ fn recover_and_predict_deliveries(
     outcome.findings.extend(warnings);
     outcome.findings.extend(notes);
     outcome.undelivered = prediction.lost.iter().map(|lost| lost.offset).collect();
+    let oldest_due = now.saturating_sub(timer.wheel.max_lookback_ms());
+    let overdue = prediction.lost.iter().filter(|lost| lost.due < oldest_due);
+    outcome.expired = overdue.map(|lost| lost.offset).collect();
     outcome.follows_queue = activity.reenqueued.skipped_new_messages == 0;
     outcome.deliveries = activity.reads(now);
     for (offset, original) in prediction.originals_of_destroyed {

@@ -56,12 +56,33 @@ impl Wording<'_> {
         if self.verdict.destruction.hidden_messages() > 0 && !self.verdict.only_hides() {
             line = line.then(sentence(keys::GUARD_ALSO_HIDES));
         }
+        for (key, n) in self.further_losses() {
+            line = line.then(self.args.language.sentence(key, &facts! { n = n }));
+        }
         line = line.then(sentence(checked));
         if let Some(tested) = broker.stand_in() {
             let facts = facts! { rules = tested };
             line = line.then(self.args.language.sentence(keys::GUARD_UNTESTED, &facts));
         }
         line.to_string()
+    }
+
+    /// Returns the text and the count of each loss for which nothing is destroyed.
+    fn further_losses(&self) -> Vec<(&'static str, u64)> {
+        let verdict = self.verdict;
+        let mut losses = vec![
+            (keys::GUARD_EXPIRES, verdict.expired_messages()),
+            (
+                keys::GUARD_EXPIRES_AS_LEADER,
+                verdict.expired_messages_as_leader(),
+            ),
+        ];
+        losses.retain(|(_, count)| *count > 0);
+        losses.extend(verdict.unreadable_messages().map(|count| match count {
+            0 => (keys::GUARD_UNREADABLE_UNCOUNTED, 0),
+            _ => (keys::GUARD_UNREADABLE, count),
+        }));
+        losses
     }
 
     /// Returns the reasons why the startup may destroy more than was counted.
@@ -80,6 +101,7 @@ impl Wording<'_> {
     pub fn start(&self, decision: GuardDecision, has_warnings: bool, expires: bool) -> String {
         let (outcome, verdict) = (self.outcome, self.verdict);
         let key = match decision {
+            GuardDecision::Accepted if verdict.keeps_data() => keys::GUARD_ACCEPTED_OTHER,
             GuardDecision::Accepted if verdict.only_hides() => keys::GUARD_ACCEPTED_HIDDEN,
             GuardDecision::Accepted if verdict.destruction.is_empty() => keys::GUARD_ACCEPTED_TAIL,
             GuardDecision::Accepted if verdict.destruction.sets_partitions_aside() => {
@@ -87,7 +109,9 @@ impl Wording<'_> {
             }
             GuardDecision::Accepted => keys::GUARD_ACCEPTED,
             _ if has_warnings => keys::GUARD_DOUBTFUL,
-            _ if !verdict.awaited_logs.is_empty() => keys::GUARD_REFETCHES,
+            _ if verdict.lacks_log_data() && !verdict.awaited_logs.is_empty() => {
+                keys::GUARD_REFETCHES
+            }
             _ if expires => keys::GUARD_RETENTION,
             _ if outcome.is_limited() => keys::GUARD_LIMITED,
             _ if outcome.end.fails() => keys::GUARD_FAILS,
@@ -152,6 +176,7 @@ impl Wording<'_> {
     pub fn hold(&self) -> Hold {
         let lost = self.verdict.lost_on_master.map_or(0, |it| it.messages);
         let key = match (self.verdict.destruction.is_empty(), lost) {
+            _ if self.verdict.keeps_data() => keys::GUARD_HELD_OTHER,
             _ if self.verdict.destruction.sets_partitions_aside() => keys::GUARD_HELD_STRAYS,
             _ if self.verdict.only_hides() => keys::GUARD_HELD_HIDDEN,
             (false, _) => keys::GUARD_HELD,
@@ -159,7 +184,10 @@ impl Wording<'_> {
             (true, _) => keys::GUARD_HELD_MASTER,
         };
         let mut accept = self.accept(&self.verdict.token());
-        if self.verdict.destruction.is_empty() && !self.verdict.only_hides() {
+        if matches!(
+            key,
+            keys::GUARD_HELD_MASTER | keys::GUARD_HELD_MASTER_UNCOUNTED
+        ) {
             let language = self.args.language;
             accept = format!("{} {accept}", language.text(keys::GUARD_ACCEPT_IF_REPAIRED));
         }
