@@ -13,9 +13,10 @@ const EXCLUSIVE_KINDS: [FindingText; 7] = [
 ];
 
 /// The cures for which the operator needs instructions, because no repair plan applies them.
-const MANUAL_CURES: [&str; 11] = [
+const MANUAL_CURES: [&str; 12] = [
     "AfterStartup",
     "Configure",
+    "CopyFromMaster",
     "FreeSpace",
     "MoveFiles",
     "OtherVersion",

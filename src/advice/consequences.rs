@@ -388,7 +388,9 @@ fn after_step_by_hand(finding: &Finding, as_it_is: &Consequence) -> Consequence 
     let only_repeats = matches!(as_it_is, Consequence::Harms { harms, .. }
         if harms.keys().all(|other| *other == Harm::Redelivery));
     match cure {
-        Cure::Restore | Cure::RestoreLog | Cure::RepairOrRestore => Consequence::DependsOnRestore,
+        Cure::Restore | Cure::RestoreLog | Cure::RepairOrRestore | Cure::CopyFromMaster => {
+            Consequence::DependsOnRestore
+        }
         Cure::Nothing if lacks_files => Consequence::DependsOnRestore,
         // The steps for these only prepare the applications.
         _ if only_repeats || matches!(harm, Harm::Redelivery | Harm::LostInternal) => {

@@ -41,6 +41,8 @@ pub(crate) enum Cure {
     Restore,
     /// Log files from a backup or a replica. A follower fetches them by itself.
     RestoreLog,
+    /// Making a slave's log equal to its master's, which no repair of one node can.
+    CopyFromMaster,
     Configure,
     /// Stopping the broker that runs on the files.
     StopBroker,
@@ -80,7 +82,7 @@ impl Effect {
 
     /// Returns true if the simulated startup means little until the finding is cured.
     pub fn precedes_startup(self) -> bool {
-        matches!(self.cure, Cure::MoveFiles | Cure::FinishRepair)
+        [Cure::MoveFiles, Cure::FinishRepair, Cure::CopyFromMaster].contains(&self.cure)
             || self.harm == Harm::FailedStartup
                 && matches!(self.cure, Cure::FreeSpace | Cure::OtherVersion)
     }

@@ -2,7 +2,7 @@
 
 use super::damaged_bytes::DamagedBytes;
 use super::findings::{identity, partition_of, problem_of, stated_scopes};
-use crate::model::effect::When;
+use crate::model::effect::{Cure, When};
 use crate::model::finding::FindingRole;
 use crate::model::harm::Harm;
 use crate::model::history::main_earlier_truncation_finding;
@@ -41,11 +41,16 @@ pub(super) fn attach(outcome: &Outcome, problems: &mut Vec<Problem>, finding: &F
         && problem.cause.kind == CauseKind::Finding
         && main_earlier_truncation_finding(problem.findings.iter().chain([finding]))
             == Some(finding);
+    // The bytes at which a fork ends are no damage, so the fork is the cause.
+    let is_fork = finding.has_cure(Cure::CopyFromMaster);
+    if is_fork {
+        problem.cause = own.cause.clone();
+    }
     if opens_problem {
         (problem.scope, problem.places) = (own.scope.clone(), own.places.clone());
     }
     problem.absorb(own);
-    if opens_problem {
+    if opens_problem || is_fork {
         problem.findings.rotate_right(1);
     }
     index
@@ -109,6 +114,8 @@ fn find_cause(
         fault(&|it| scopes.iter().any(|scope| scope.overlaps(&it.scope)))
             .or_else(|| fault(&|it| it.cause.kind.lacks_data()))
             .or_else(|| fault(&is_tail))
+    } else if finding.has_cure(Cure::CopyFromMaster) {
+        fault(&|it| it.cause.kind.truncates()).or_else(|| fault(&|_| true))
     } else if finding.is(FindingRole::TruncatedMetadata) {
         fault(&|it| it.cause.kind.truncates())
     } else if finding.is(FindingRole::FollowsLoss) {

@@ -164,6 +164,9 @@ findings! {
     [NextStartup, Unserved, Measured, MoveFiles] {
         pub LOG_MISPLACED = "log-misplaced" in Identity,
     }
+    [NextStartup, Unserved, Measured, CopyFromMaster] {
+        pub(crate) SLAVE_FORKED = "slave-forked",
+    }
     [NextStartup, Unserved, Measured, Configure] {
         pub(crate) K_SETTING_AFTER_BOM = "k-setting-after-bom" in Identity,
         pub(crate) K_NOT_MIGRATED = "k-not-migrated",

@@ -85,7 +85,9 @@ impl AdvisedAction {
             | Cure::ProvideMarker
             | Cure::ChoosePlan => return None,
             Cure::Precaution | Cure::AfterStartup => Self::Start,
-            Cure::RepairOrRestore | Cure::Restore | Cure::RestoreLog => Self::Restore,
+            Cure::RepairOrRestore | Cure::Restore | Cure::RestoreLog | Cure::CopyFromMaster => {
+                Self::Restore
+            }
             Cure::Configure
             | Cure::StopBroker
             | Cure::FinishRepair

@@ -465,9 +465,10 @@ impl Remedy {
     pub fn action(&self) -> AdvisedAction {
         match self {
             Self::OtherInput | Self::CompleteInput => AdvisedAction::Unknown,
-            Self::First { .. } | Self::RemoveObstacle | Self::Settings { .. } => {
-                AdvisedAction::Configure
+            Self::First { finding } => {
+                AdvisedAction::for_finding(finding).unwrap_or(AdvisedAction::Configure)
             }
+            Self::RemoveObstacle | Self::Settings { .. } => AdvisedAction::Configure,
             Self::Unblock | Self::Restore => AdvisedAction::Restore,
             Self::Repair { .. } => AdvisedAction::Repair,
             Self::ByHand { finding } => {

@@ -3,7 +3,8 @@
 use super::deleted_topics::{UnservedMessages, possibly_deleted_queues};
 use super::witnesses::Witnesses;
 use super::{
-    LossScan, claims, log_end, outliving_consumers, premises, rehearse, visit_annotated_losses,
+    LossScan, claims, fork, log_end, outliving_consumers, premises, rehearse,
+    visit_annotated_losses,
 };
 use crate::broker::RecoveryOptions;
 use crate::broker::advisor::{SimulatedStartup, StartupImpact};
@@ -233,6 +234,7 @@ impl<'s> ImpactAnalysis<'s> {
         let mut findings = Vec::from_iter(self.findings(write_limit.as_ref()).cloned());
         findings.extend(unset.into_iter().chain(absent_config));
         findings.extend(self.contradictions()?);
+        findings.extend(fork::finding(self.startup, &self.settings)?);
         findings.extend(self.unexplained_stop(&findings));
         findings.extend(self.possibly_deleted_topics(&findings)?);
         findings.extend(self.queues_without_history(&findings)?);

@@ -3,6 +3,7 @@
 
 mod claims;
 mod deleted_topics;
+mod fork;
 mod impact;
 mod log_end;
 mod outliving_consumers;

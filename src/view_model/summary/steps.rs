@@ -10,6 +10,7 @@ use crate::facts;
 use crate::language::escape::shell_word;
 use crate::language::{FindingText, Language, Sentence, keys};
 use crate::model::edit::Edit;
+use crate::model::effect::Cure;
 use crate::model::finding::FindingRole;
 use crate::model::ids::node_roles;
 use crate::model::result::advice::AdvisedAction;
@@ -214,6 +215,9 @@ impl StepWords<'_> {
     }
 
     fn own_command(&self, finding: &Finding) -> Option<ShellCommand> {
+        if finding.has_cure(Cure::CopyFromMaster) {
+            return Some(self.context.invocation.comparison_command());
+        }
         let line = Language::English.find(&FindingText::OwnCommand.key(&finding.id))?;
         let (name, options) = line.split_once(' ').unwrap_or((line, ""));
         let filter = filter_option(finding);
