@@ -69,6 +69,7 @@ findings! {
         pub(crate) DISK_FULL_IN_LOG = "disk-full-in-log" in BrokerLog,
     }
     [NextStartup, FailedStartup, Measured, MoveFiles] {
+        pub(crate) LOG_FOLDER_SHARED = "log-folder-shared",
         pub(crate) K_INNER_LOG_DIRECTORY = "k-inner-log-directory",
         pub(crate) MISPLACED_MESSAGES = "misplaced-messages",
         pub(crate) FOREIGN_DATA = "foreign-data",

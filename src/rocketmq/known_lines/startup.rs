@@ -6,7 +6,7 @@ use crate::model::ids::samples;
 use crate::rocketmq::startup::common::store_log::lines;
 use crate::rocketmq::{ids, rules};
 use crate::server_log::catalog::Impact::{Context, Degrades, Fails, Harmless, Harms};
-use crate::server_log::catalog::KnownLine;
+use crate::server_log::catalog::{KnownLine, LineContext};
 use crate::server_log::host::{host_error, note};
 use crate::server_log::launch::empty_restart;
 
@@ -159,6 +159,13 @@ fn file_size_lines() -> Vec<KnownLine> {
         // The lines that end in "ignore" precede the general ones.
         ignored(&rules::QUEUE_REST_PASSED, "/consumequeue/"),
         ignored(&rules::LOG_REST_PASSED, "/commitlog"),
+        Fails
+            .text("log-folder-shared")
+            .id(ids::LOG_FOLDER_SHARED)
+            .cure("log-folder-shared")
+            .needs(CONF_FILES)
+            .matching(&["{path} {length} length not matched message store config value, please"])
+            .when(names_other_file_of_broker),
         wrong_length("/consumequeue/").rule(&rules::QUEUE_LENGTH),
         wrong_length("/consumequeue_ext/").rule(&rules::EXTENSION_LENGTH),
         wrong_length("/dledger-").rule(&rules::DLEDGER_LENGTH),
@@ -178,6 +185,34 @@ fn file_size_lines() -> Vec<KnownLine> {
             .rule(&rules::LOG_EMPTY_LAST)
             .matching(&["{path} size is 0, auto delete. is_ok"]),
     ]
+}
+
+/// Returns true if the line's path is one that the broker keeps beside its log, and is in no
+/// directory into which it could have strayed.
+fn names_other_file_of_broker(line: &LineContext<'_>) -> bool {
+    const NAMES: [&str; 13] = [
+        "abort",
+        "abort.bak",
+        "broker.conf",
+        "checkpoint",
+        "commitlog",
+        "compaction",
+        "config",
+        "consumequeue",
+        "index",
+        "lock",
+        "store",
+        "timerlog",
+        "timerwheel",
+    ];
+    let path = line.facts.get("path").and_then(model::Fact::as_text);
+    let mut parts = path.unwrap_or_default().rsplit(['/', '\\']);
+    let (name, folder) = (parts.next().unwrap_or_default(), parts.next());
+    match folder {
+        Some("config" | "index") => true,
+        Some("commitlog" | "timerlog") => false,
+        _ => NAMES.contains(&name) && folder.is_none_or(|it| it.parse::<u32>().is_err()),
+    }
 }
 
 /// Returns the lines about misnamed, missing and inconsistent files.

@@ -9,6 +9,7 @@
 //! reported, because they may hold files that an operator moved away.
 
 use super::installation::DLEDGER_FOLDER;
+use super::shared_log_folder;
 use crate::broker::RecoveryOptions;
 use crate::decode::Cursor;
 use crate::facts;
@@ -93,10 +94,8 @@ pub(crate) fn merge_log_folders_of_host(
     }
     let mut folders = Vec::new();
     for path in paths {
-        let folder = input.rooted_at(&path);
-        copy_listing_errors(&folder, &mut store, &log_dir);
-        let names = folder.files().map(|(name, _)| name.to_string());
-        let names = BTreeSet::from_iter(names.filter(|name| !name.contains('/')));
+        copy_listing_errors(&input.rooted_at(&path), &mut store, &log_dir);
+        let names = BTreeSet::from_iter(shared_log_folder::names_in_log(input, root, &path));
         folders.extend((!names.is_empty()).then_some(CommitLogFolder { path, names }));
     }
     let findings = merge_into_log_dir(&mut store, input, root, &Vec::from_iter(&folders));

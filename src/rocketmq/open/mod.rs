@@ -7,6 +7,7 @@
 //! | [`loose_files`] | places files that were provided without their folders |
 //! | [`log_roots`] | merges a commit log that is spread over several folders |
 //! | `misplaced_log` | finds a commit log that is not where the settings say |
+//! | `shared_log_folder` | finds a log directory that holds the broker's other files |
 //! | `preflight` | checks the lock file, the ports and other settings that can prevent startup |
 //! | `identity` | which broker a directory or a settings file belongs to |
 //! | `installation` | the version in a jar's name, and the directories in the settings |
@@ -37,6 +38,7 @@ pub mod parts;
 pub(crate) mod preflight;
 mod raw_message;
 pub(crate) mod replication;
+pub(crate) mod shared_log_folder;
 
 #[doc(hidden)]
 pub use crate::compat::rocketmq::open::*;

@@ -63,7 +63,12 @@ impl Salvager for RocketMqSalvager {
         _options: &RecoveryOptions,
         cause: &ExplainedLine,
     ) -> Option<LoggedFailure> {
-        let on_host = [ids::LOCK_HELD, ids::LOCK_FOLDER, ids::PORT_NONE];
+        let on_host = [
+            ids::LOCK_HELD,
+            ids::LOCK_FOLDER,
+            ids::LOG_FOLDER_SHARED,
+            ids::PORT_NONE,
+        ];
         let is_checked = store.host.is_some() && on_host.contains(&cause.id.as_str());
         is_checked.then_some(LoggedFailure::Simulated)
     }

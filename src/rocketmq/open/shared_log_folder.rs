@@ -1,0 +1,100 @@
+//! Finds a `storePathCommitLog` that names a directory with the broker's other files.
+//!
+//! `MappedFileQueue#load` takes every file of that directory for a log file, and fails at the first
+//! one of another size. Those files are intact and needed, so only the setting may change.
+
+use super::detect_version::detect_version;
+use super::installation::ROOT_FOLDER;
+use super::log_roots::{begins_with_a_record, log_file_names};
+use crate::broker::RecoveryOptions;
+use crate::facts;
+use crate::model::{Fact, Finding, Scope, Severity};
+use crate::rocketmq::format::layout;
+use crate::rocketmq::ids;
+use crate::rocketmq::options::LOG_FOLDERS;
+use crate::rocketmq::release::Release;
+use crate::store::host::DirectoryRole;
+use crate::store::{Store, StorePath};
+
+/// The folders of a store that hold something else than its commit log.
+const OTHER_FOLDERS: [&str; 7] = [
+    "batchconsumequeue",
+    "compaction",
+    "config",
+    "consumequeue",
+    "consumequeue_ext",
+    "index",
+    "timerlog",
+];
+
+/// Reports the first such directory. `store` is the one at `root` in `input`.
+pub(crate) fn finding(
+    input: &Store,
+    root: &StorePath,
+    store: &Store,
+    options: &RecoveryOptions,
+) -> Option<Finding> {
+    let on_host = || {
+        let mut opened = input.host.as_ref()?.opened.iter();
+        let (directory, _) = opened.find(|(directory, folder)| {
+            directory.role == DirectoryRole::Log
+                && (folder.as_ref()).is_some_and(|folder| is_shared(input, root, folder))
+        })?;
+        Some(directory.path.as_str())
+    };
+    let folder = on_host().or_else(|| named_by_settings(options))?;
+    // These releases load the log files, whose names sort first, and ignore the rest.
+    let release = Release::choose_or_newest(options.release.as_deref(), store, detect_version);
+    let is_tolerated = release.known.policy().passes_wrong_length;
+    let facts = facts! { folder = Fact::path(folder) };
+    let finding = Finding::new(ids::LOG_FOLDER_SHARED, Severity::Error, None, facts);
+    (!is_tolerated).then(|| finding.about(Scope::setting(LOG_FOLDERS)))
+}
+
+/// Returns the log's directory if the settings alone show that it is shared.
+pub(crate) fn named_by_settings(options: &RecoveryOptions) -> Option<&str> {
+    let root = StorePath::new(options.any_setting(ROOT_FOLDER)?.trim());
+    let mut paths = options.any_setting(LOG_FOLDERS)?.split(',').map(str::trim);
+    paths.find(|path| {
+        let folder = StorePath::new(path);
+        !path.is_empty() && (folder == root || is_for_other_files(&root, &folder))
+    })
+}
+
+/// Returns the names of the files in the log directory `folder` that belong to the commit log, or
+/// that have strayed into a directory of its own.
+pub(super) fn names_in_log(input: &Store, root: &StorePath, folder: &StorePath) -> Vec<String> {
+    if is_for_other_files(root, folder) {
+        Vec::new()
+    } else if is_shared(input, root, folder) {
+        log_file_names(input, folder).into_iter().collect()
+    } else {
+        file_names(input, folder)
+    }
+}
+
+fn is_shared(input: &Store, root: &StorePath, folder: &StorePath) -> bool {
+    // A directory with messages or with the usual name is the log's own, whatever else is in it.
+    let has_only_other_files = || {
+        let log_files = log_file_names(input, folder);
+        let is_other = |name: &String| !log_files.contains(name) && !name.starts_with('.');
+        let is_log_file = |name: &String| begins_with_a_record(input, &folder.join(name));
+        folder.name() != layout::commit_log_dir().name()
+            && file_names(input, folder).iter().any(is_other)
+            && !log_files.iter().any(is_log_file)
+    };
+    folder == root || is_for_other_files(root, folder) || has_only_other_files()
+}
+
+fn is_for_other_files(root: &StorePath, folder: &StorePath) -> bool {
+    let top = folder.below(root).and_then(|path| path.split('/').next());
+    top.is_some_and(|name| OTHER_FOLDERS.contains(&name))
+}
+
+fn file_names(input: &Store, folder: &StorePath) -> Vec<String> {
+    let entries = input.list(folder).into_iter().flatten();
+    let names = entries.map(|entry| entry.name);
+    names
+        .filter(|name| input.get(&folder.join(name)).is_some())
+        .collect()
+}
