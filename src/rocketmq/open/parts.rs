@@ -3,11 +3,13 @@
 //! The callers decide which conclusions are unreliable without those parts.
 
 use crate::broker::RecoveryOptions;
+use crate::decode::num::{pos_of, usize_of};
 use crate::facts;
 use crate::model::{Finding, Scope, Severity};
-use crate::rocketmq::format::layout;
+use crate::rocketmq::format::{layout, message};
 use crate::rocketmq::ids;
 use crate::rocketmq::options::{BROKER_NAME, CLUSTER_NAME};
+use crate::rocketmq::records::{self, ScanItem};
 use crate::store::{Store, StorePath};
 
 /// Returns the standard files and folders that the user left out of the input. The result is empty
@@ -123,11 +125,44 @@ pub(crate) fn is_brokers_own_directory(store: &Store) -> bool {
         && (store.host.is_some() || is_set(BROKER_NAME) || is_set(CLUSTER_NAME))
 }
 
-/// Reports that only `config/` is absent from a broker's own directory.
+/// Returns true if the first messages name changing store hosts. A broker writes its own address
+/// into every message, whereas a program that embeds the store passes any, and has no `config/`.
+/// A failed read shows nothing here, and the store reports it.
+fn is_embedded(store: &Store) -> bool {
+    const SAMPLED_MESSAGES: usize = 16;
+    /// A broker's address can change at a restart, and a slave can get another master.
+    const MAX_CHANGES: usize = 3;
+    /// The bytes of a record before its store host, apart from the born host.
+    const BEFORE_STORE_HOST: i32 = 56;
+    let mut hosts = Vec::new();
+    for (start, path) in records::commit_log_files(store) {
+        let Some(file) = store.get(&path).filter(|_| hosts.len() < SAMPLED_MESSAGES) else {
+            break;
+        };
+        let visit = &mut |item: ScanItem<'_>| {
+            if let ScanItem::Record(record) = item {
+                let flag = record.stored.sys_flag;
+                let from = BEFORE_STORE_HOST.saturating_add(message::born_host_len(flag));
+                let to = from.saturating_add(message::store_host_len(flag));
+                let [from, to] = [from, to].map(|at| usize_of(pos_of(at.into())));
+                hosts.push(record.bytes.get(from..to).map(<[u8]>::to_vec));
+            }
+            hosts.len() < SAMPLED_MESSAGES
+        };
+        if records::scan_part(&**file, &path, start, 0..file.size(), visit).is_err() {
+            return false;
+        }
+    }
+    hosts.dedup();
+    hosts.len().saturating_sub(1) > MAX_CHANGES
+}
+
+/// Reports that only `config/` is absent from a directory that a broker has used.
 pub(crate) fn absent_config_finding(store: &Store) -> Option<Finding> {
     let is_absent = !store.is_dir(&layout::config_dir())
-        && is_brokers_own_directory(store)
-        && has_files(store, &layout::consume_queue_dir());
+        && store.get(&layout::lock_file()).is_some()
+        && has_files(store, &layout::consume_queue_dir())
+        && (is_brokers_own_directory(store) || !is_embedded(store));
     is_absent.then(|| Finding::new(ids::CONFIG_ABSENT, Severity::Warning, None, facts! {}))
 }
 
