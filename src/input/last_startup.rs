@@ -18,8 +18,9 @@ use std::convert::Infallible;
 /// several MiB while it exits.
 const TAIL_BYTES: usize = 8 << 20;
 
-/// Returns a warning if the last startup failed for a reason that may still exist, or a note if it
-/// did not. A log that shows no end of a startup, or several nodes, gives neither.
+/// Returns a warning if the last startup, or the broker after it, failed for a reason that may
+/// still exist, or else a note. A log that shows no end of a startup, or several nodes, gives
+/// neither.
 /// `is_checked` accepts further causes that the analysis reports if they still exist.
 pub(super) fn last_startup_finding(
     broker: &dyn BrokerModel,
@@ -37,23 +38,30 @@ pub(super) fn last_startup_finding(
         let id = ids::DISK_FULL_IN_LOG;
         return Some(Finding::new(id, Severity::Warning, None, facts! {}));
     }
+    let failure = || {
+        let cause = node.cause.and_then(|index| explanation.events.get(index));
+        let judged = cause.and_then(|cause| {
+            if is_checked(cause) {
+                return Some(LoggedFailure::Simulated);
+            }
+            broker
+                .salvager()?
+                .judge_logged_failure(store, options, cause)
+        });
+        failure_finding(broker, cause, judged)
+    };
     match node.last_startup {
         LoggedStartup::Completed => {
-            let id = ids::LAST_STARTUP_COMPLETED;
-            Some(Finding::new(id, Severity::Info, None, facts! {}))
-        }
-        LoggedStartup::Failed => {
-            let cause = node.cause.and_then(|index| explanation.events.get(index));
-            let judged = cause.and_then(|cause| {
-                if is_checked(cause) {
-                    return Some(LoggedFailure::Simulated);
+            let fatal = node.fatal_line.as_ref().map(|line| (line, failure()));
+            Some(match fatal.filter(|(_, failure)| failure.is_serious()) {
+                Some((line, Finding { mut facts, .. })) => {
+                    facts.insert("line".into(), Fact::text(line));
+                    Finding::new(ids::LAST_RUN_FAILED, Severity::Warning, None, facts)
                 }
-                broker
-                    .salvager()?
-                    .judge_logged_failure(store, options, cause)
-            });
-            Some(failure_finding(broker, cause, judged))
+                None => Finding::new(ids::LAST_STARTUP_COMPLETED, Severity::Info, None, facts! {}),
+            })
         }
+        LoggedStartup::Failed => Some(failure()),
         LoggedStartup::NotShown | LoggedStartup::Interrupted | LoggedStartup::Unfinished => None,
     }
 }

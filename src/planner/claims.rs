@@ -80,6 +80,7 @@ fn broker_log_claim(findings: &[Finding]) -> Claim {
     }
     let mut failures = vec![
         ids::DISK_FULL_IN_LOG,
+        ids::LAST_RUN_FAILED,
         ids::LAST_STARTUP_FAILED,
         ids::LAST_STARTUP_UNEXPLAINED,
     ];

@@ -17,6 +17,10 @@ pub struct LogCatalog {
     pub(crate) recovery: &'static RecoveryLogMarkers,
     /// The texts that only a broker with a completed startup logs.
     pub(crate) serving: &'static [&'static str],
+    /// The texts with which a running broker ends its own process.
+    pub(crate) fatal: &'static [&'static str],
+    /// The texts that show an orderly shutdown, whose errors are not why the broker stopped.
+    pub(crate) stopping: &'static [&'static str],
     /// The texts that precede the ID of the node that logged a line.
     pub(crate) before_node_id: &'static [&'static str],
     /// Returns the part of a logged path that is inside the store.

@@ -14,6 +14,9 @@ pub(super) const JVM_GIVES_UP: &[&str] = &[
     "A fatal exception has occurred. Program will exit",
 ];
 
+/// The id of the lines that say that the process was killed from outside.
+pub(super) const KILLED: &str = "killed";
+
 /// The ids of a broker's own findings for errors of the host.
 pub(crate) struct HostIds {
     pub no_space: &'static str,
@@ -186,7 +189,7 @@ fn process_lines() -> Vec<KnownLine> {
             "Problematic frame:",
             "EXCEPTION_ACCESS_VIOLATION",
         ]),
-        host_error("killed").matching(&[
+        host_error(KILLED).matching(&[
             // `docker inspect` also lists this word with `false`.
             "Reason: OOMKilled",
             "OOMKilled\": true",

@@ -91,6 +91,20 @@ pub(super) fn catalog() -> LogCatalog {
             "Stabilized group",
             "Created log for partition",
         ],
+        fatal: &[
+            "Shutdown broker because",
+            "Halting broker because",
+            "Halting because",
+            "Halting Kafka",
+            "Exiting because",
+            "couldn't communicate offline log dir",
+            "Terminating due to java.lang.OutOfMemoryError",
+        ],
+        stopping: &[
+            "Terminating process due to signal",
+            "] shutting down",
+            "], shutting down",
+        ],
         before_node_id: &["Server id=", "Server nodeId="],
         path_in_store,
         essentials: &[

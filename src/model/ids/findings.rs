@@ -103,6 +103,7 @@ findings! {
         pub(crate) K_ZOOKEEPER_OTHER_CLUSTER = "k-zookeeper-other-cluster" as RebuiltByScript in BrokerLog,
         pub(crate) LAST_STARTUP_FAILED = "last-startup-failed" in BrokerLog,
         pub(crate) LAST_STARTUP_UNEXPLAINED = "last-startup-unexplained" in BrokerLog,
+        pub(crate) LAST_RUN_FAILED = "last-run-failed" in BrokerLog,
     }
     [NextStartup, FailedStartup, Measured, Restore] {
         pub(crate) K_IDS_MISSING = "k-ids-missing",

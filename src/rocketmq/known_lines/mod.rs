@@ -80,6 +80,8 @@ pub(super) fn catalog() -> LogCatalog {
             "new consumer connected",
             "new producer connected",
         ],
+        fatal: &["Terminating due to java.lang.OutOfMemoryError"],
+        stopping: &["Shutdown hook was invoked", "ShutdownHook"],
         before_node_id: &[],
         path_in_store,
         essentials: &[

@@ -95,7 +95,7 @@ impl Event {
 }
 
 /// Limits `text` to `MAX_QUOTED_CHARS` characters, and marks an omission with an ellipsis.
-fn shorten(text: &str) -> String {
+pub(super) fn shorten(text: &str) -> String {
     let mut quote: String = text.chars().take(MAX_QUOTED_CHARS).collect();
     if quote.len() < text.len() {
         quote.push('…');

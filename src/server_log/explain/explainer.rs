@@ -126,6 +126,7 @@ impl LogExplainer {
                     name,
                     last_startup: scan.last_startup,
                     cause: None,
+                    fatal_line: scan.fatal_line.clone(),
                 };
                 results.push(NodeResult { node, scan });
             }
@@ -289,7 +290,9 @@ fn assemble(catalog: &LogCatalog, results: Vec<NodeResult>) -> LogExplanation {
             .zip(&result.scan.events)
             .filter(|(_, event)| {
                 let is_current = event.moment.startup == result.scan.last_startup_number;
-                is_stuck && is_current && event.line.needs_attention()
+                let is_fatal = result.node.fatal_line.is_some()
+                    && matches!(event.impact, Impact::Fails | Impact::Symptom);
+                (is_stuck || is_fatal) && is_current && event.line.needs_attention()
             });
         let cause = causes.min_by_key(|(_, event)| event.line.rank());
         result.node.cause = cause.map(|(index, _)| index);

@@ -5,8 +5,10 @@
 //! | `explainer` | Reads the logs, decides which broker wrote them, and assembles the result. |
 //! | `scan` | Gives each entry of one node its meaning. |
 //! | `startup` | Tracks where that node's startups begin and how they end. |
+//! | `ending` | Tracks whether an error ends the broker after its startup. |
 //! | `events` | Keeps a limited number of events, by folding those of one kind. |
 
+mod ending;
 mod events;
 mod explainer;
 mod scan;
@@ -48,8 +50,12 @@ pub struct LoggedNode {
     /// The name in the prefix of its lines, or an empty string.
     pub name: String,
     pub last_startup: LoggedStartup,
-    /// The index of the event that best explains why the last startup did not complete.
+    /// The index of the event that best explains why the last startup did not complete, or else
+    /// the `fatal_line`.
     pub cause: Option<usize>,
+    /// The error that ended the broker after its startup had completed.
+    #[serde(default)]
+    pub fatal_line: Option<String>,
 }
 
 /// How a startup ended, according to the log.

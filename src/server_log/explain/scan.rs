@@ -9,6 +9,7 @@ use crate::model::{Fact, Facts, Severity, ids};
 use crate::server_log::catalog::{
     Impact, KnownLine, LineContext, LineMatch, LogCatalog, OTHER, text_key,
 };
+use crate::server_log::host::KILLED;
 use crate::server_log::interrupted::RecoveryProgress;
 use crate::server_log::paste::{Entry, Level};
 use crate::server_log::search::SearchText;
@@ -57,6 +58,7 @@ pub(super) struct ScanResult {
     pub events: Vec<Event>,
     pub last_startup: LoggedStartup,
     pub last_startup_number: u64,
+    pub fatal_line: Option<String>,
     /// The text to report as not understood, unless another log explains more.
     pub unread: Option<Event>,
 }
@@ -80,6 +82,9 @@ impl NodeScan {
         }
         self.track_beginning(source, is_launch);
         self.track_second_process(source);
+        if self.startup.is_completed {
+            (self.startup.ending).observe(catalog, entry, has(Impact::Exit));
+        }
         self.startup.is_launched |= has(Impact::Underway) && self.startup.has_begun_recovery;
         let data_after =
             |found: &LineMatch<'_>| Some(found.known.data_after?(self.data.0, &found.facts));
@@ -301,6 +306,10 @@ impl NodeScan {
         line.is_host_error = known.is_host_error;
         line.is_recognised = true;
         line.relevance = relevance_of(known, impact);
+        // A kill is an ordinary crash, for which the files decide.
+        if known.is_host_error && impact == Impact::Fails && !is_warning && known.id != KILLED {
+            self.startup.ending.note_host_error(&line.quote);
+        }
         self.events.add(event);
         self.startup.has_host_error |= known.is_host_error;
         if self.startup.has_host_error {
@@ -477,6 +486,7 @@ impl NodeScan {
             events: self.events.0,
             last_startup: ending,
             last_startup_number: startup.number,
+            fatal_line: (startup.ending.fatal_line()).filter(|_| startup.is_completed),
             unread,
         }
     }

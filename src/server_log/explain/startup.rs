@@ -1,5 +1,6 @@
 //! Tracks where the startups of one node begin, and how they end.
 
+use super::ending::Ending;
 use crate::collections::{SortedMap, SortedSet};
 
 /// The number of partitions whose previous line is remembered. Few are recovered at the same time.
@@ -40,6 +41,7 @@ pub(super) struct Startup {
     /// True if the broker gave up, so that the process's next line is from another startup.
     pub has_exited: bool,
     pub has_host_error: bool,
+    pub ending: Ending,
     /// The ids of the known lines.
     pub seen_ids: SortedSet<&'static str>,
     pub last_id_by_subject: SortedMap<String, &'static str>,
@@ -66,6 +68,7 @@ impl Startup {
             self.restart();
         }
         self.is_completed = true;
+        self.ending = Ending::default();
     }
 
     pub fn remember(&mut self, subject: &str, id: &'static str) {
