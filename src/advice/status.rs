@@ -125,6 +125,7 @@ impl Grounds<'_> {
             EndKind::Unreadable if is_of_startup => Status::NoResult,
             // The process is running, because it hangs only after `load()` has returned true.
             EndKind::Hangs if is_of_startup && end.after_load => Status::NeedsAttention,
+            _ if end.runs_without_directory() => Status::NeedsAttention,
             _ if end.fails() => Status::NoStartup,
             _ => Status::attention_if(self.needs_attention(concern)),
         }

@@ -35,7 +35,7 @@ fn a_corrupt_checkpoint_takes_only_its_own_directory_offline() {
     host.write("data-1/recovery-point-offset-checkpoint", "\0\0\0\0");
     assert_says(
         host.run("recover"),
-        2,
+        1,
         "take data-1 offline and run without",
     );
     host.write("data-0/recovery-point-offset-checkpoint", "\0\0\0\0");
