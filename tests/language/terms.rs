@@ -183,10 +183,9 @@ fn has_bare_option(text: &str) -> bool {
 #[test]
 fn the_page_shows_no_terminal_option() {
     /// The texts that only the command line prints, and one that names an option of Docker.
-    const EXEMPT: [&str; 11] = [
+    const EXEMPT: [&str; 10] = [
         "all-nodes.",
         "nodes.link.",
-        "cluster.note.partial",
         "guard.",
         "repair.",
         "screen.",
