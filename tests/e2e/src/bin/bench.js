@@ -21,15 +21,15 @@
     bench.longestTask = Math.max(bench.longestTask, ...tasks.getEntries().map((task) => task.duration));
   }).observe({ type: "longtask" });
 
-  // When the workers first sent the outcome, the plans and the end of the verification.
+  // When the workers first sent the outcome, any plans, even quick ones, and the end of the verification.
   const onmessage = Object.getOwnPropertyDescriptor(Worker.prototype, "onmessage").set;
-  const starts = { outcome: '{"Recovered"', plans: '"answer":{"Plans"', verified: '"Verified"' };
+  const starts = { outcome: /\{"Recovered"/, plans: /"answer":\{("Plans"|"QuickPlans":\[)/, verified: /"Verified"/ };
   Object.defineProperty(Worker.prototype, "onmessage", {
     set(handler) {
       onmessage.call(this, handler && ((event) => {
         const head = String(event.data?.message).slice(0, 60);
         for (const [name, start] of Object.entries(starts)) {
-          if (droppedAt > 0 && head.includes(start)) bench.came[name] ??= performance.now() - droppedAt;
+          if (droppedAt > 0 && start.test(head)) bench.came[name] ??= performance.now() - droppedAt;
         }
         handler(event);
       }));

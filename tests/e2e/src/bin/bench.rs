@@ -24,8 +24,8 @@ fn main() -> Result<()> {
     }
 }
 
-/// Compares the CPU time until the page's advice with that of `recover`, plus a bare read of the
-/// `gib` that `recover` reads.
+/// Compares the CPU time until the page's first advice with that of `recover --quick`, plus a bare
+/// read of the `gib` that it reads.
 fn measure_advice(name: &str, store: &Path, recover_seconds: f64, gib: f64) -> Result<()> {
     let visit = Visit::first_screen("")?;
     let before = cpu_seconds_once_idle();
@@ -45,7 +45,7 @@ fn measure_advice(name: &str, store: &Path, recover_seconds: f64, gib: f64) -> R
     println!("| {name}: a bare read in the browser | {bare:.1} CPU-seconds | |");
     println!("| {name}: the page's Timeline | {timeline:.1} CPU-seconds | |");
     println!(
-        "| {name}: the page's advice | {advice:.1} CPU-seconds, {memory} MiB, {ratio:.2}× | 800 MiB, 2× |"
+        "| {name}: the page's first advice | {advice:.1} CPU-seconds, {memory} MiB, {ratio:.2}× | 800 MiB, 2× |"
     );
     Ok(())
 }

@@ -40,9 +40,17 @@ fn measure(storescope: &Path, real: &RealBroker, name: &str, with_page: bool) ->
     let mut of_guard = Vec::new();
     for _ in 0..ROUNDS {
         of_guard.push(Cost::of_storescope(storescope, "guard", &crashed)?);
-        of_damaged.push(Cost::of_storescope(storescope, "recover", &damaged)?);
+        of_damaged.push(Cost::of_storescope(
+            storescope,
+            "recover --quick",
+            &damaged,
+        )?);
         of_broker.push(real.recovery_cpu_seconds(&crashed)?);
-        of_crashed.push(Cost::of_storescope(storescope, "recover", &crashed)?);
+        of_crashed.push(Cost::of_storescope(
+            storescope,
+            "recover --quick",
+            &crashed,
+        )?);
     }
     let broker_seconds = median(of_broker);
     println!("| {name}, the broker's recovery | {broker_seconds:.1} CPU-seconds | |");
@@ -55,7 +63,9 @@ fn measure(storescope: &Path, real: &RealBroker, name: &str, with_page: bool) ->
     ] {
         let (name, cost) = (format!("{name}, {state}"), Cost::typical(&runs));
         let ratio = cost.cpu_seconds / broker_seconds;
-        println!("| {name}: `recover` | {cost}, {ratio:.2}× | 300 MiB, {limit}× |");
+        println!("| {name}: `recover --quick` | {cost}, {ratio:.2}× | 300 MiB, {limit}× |");
+        let complete = Cost::of_storescope(storescope, "recover", &store)?;
+        println!("| {name}: `recover` | {complete} | |");
         let [seconds, gib] = [cost.cpu_seconds, cost.gib_read].map(|figure| figure.to_string());
         let arguments = [
             "advice".as_ref(),

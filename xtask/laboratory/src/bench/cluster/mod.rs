@@ -51,7 +51,10 @@ fn measure_large(storescope: &str, nodes: &Nodes) -> Result<()> {
     for node in 0..nodes.shape.nodes {
         let host = nodes.host(node);
         let conf = format!("--conf={SETTINGS_FILE}");
-        let recover = HostCost::of(&host, &[storescope, "recover", "data", &conf, BROKER])?;
+        let recover = HostCost::of(
+            &host,
+            &[storescope, "recover", "--quick", "data", &conf, BROKER],
+        )?;
         let pipeline = format!(
             "cat data/*/*.log | dd of=copy bs=1M count={} iflag=count_bytes,fullblock conv=fsync",
             nodes.missing_bytes(node)
@@ -64,7 +67,7 @@ fn measure_large(storescope: &str, nodes: &Nodes) -> Result<()> {
         println!("| 5 GiB, node {node}: a plain copy | {copying:.1} CPU-seconds | |");
         limits.push(2.0 * recover.cpu_seconds + copying);
     }
-    let run = run_on(storescope, REPAIR, nodes)?;
+    let run = run_on(storescope, &format!("{REPAIR} --quick"), nodes)?;
     nodes.require_complete()?;
     for ((node, cost), limit) in (0..).zip(&run.hosts).zip(limits) {
         println!(
