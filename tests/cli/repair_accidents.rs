@@ -185,6 +185,21 @@ fn a_store_whose_times_were_lost_is_reverted_by_force() {
     assert_eq!(contents(&store.store), original);
 }
 
+/// RocketMQ rewrites its checkpoint in place, so no size shows that it has run.
+#[test]
+fn a_store_on_which_the_broker_has_run_is_not_reverted_by_force() {
+    let store = small_store();
+    succeeds(&store, IN_PLACE, "undo.zip");
+    let mut checkpoint = fs::read(store.store.join("checkpoint")).unwrap();
+    checkpoint[7] ^= 1;
+    fs::write(store.store.join("checkpoint"), checkpoint).unwrap();
+    for path in contents(&store.store).keys() {
+        let file = File::open(store.store.join(path)).unwrap();
+        file.set_modified(std::time::UNIX_EPOCH).unwrap();
+    }
+    assert_refused(&store, "--force --revert", "undo.zip", "has changed");
+}
+
 #[test]
 fn the_printed_command_reverts_the_repair() {
     let store = small_store();

@@ -11,7 +11,7 @@ pub enum Mode {
     Copy(PathBuf),
     /// Repair the store itself, with this undo file.
     InPlace(PathBuf),
-    /// Restore the store from this undo file. If that is forced, other files may have changed.
+    /// Restore the store from this undo file. If that is forced, other files may have new times.
     Revert { undo: PathBuf, is_forced: bool },
 }
 

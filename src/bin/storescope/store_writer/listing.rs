@@ -39,6 +39,14 @@ impl Entry {
     }
 }
 
+/// A file of a [`Listing`].
+pub(super) struct ListedFile<'l> {
+    pub path: &'l RelativePath,
+    pub length: u64,
+    /// The time of the last change, in Unix seconds.
+    pub seconds: Option<i64>,
+}
+
 /// All files and folders in some directories.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Listing(BTreeMap<RelativePath, Entry>);
@@ -67,6 +75,31 @@ impl Listing {
     pub(super) fn filtered(mut self, is_kept: impl Fn(&RelativePath) -> bool) -> Self {
         self.0.retain(|path, _| is_kept(path));
         self
+    }
+
+    /// Yields the files that the broker reads or writes.
+    pub(super) fn used_files<'l>(
+        &'l self,
+        file_use: &'l FileUse,
+    ) -> impl Iterator<Item = ListedFile<'l>> {
+        self.0.iter().filter_map(|(path, entry)| match entry {
+            Entry::File { length, modified } if file_use.is_used_file(path) => Some(ListedFile {
+                path,
+                length: *length,
+                seconds: modified.map(|(seconds, _)| seconds),
+            }),
+            _ => None,
+        })
+    }
+
+    pub(super) fn without_times(&self) -> Self {
+        let mut listing = self.clone();
+        for entry in listing.0.values_mut() {
+            if let Entry::File { modified, .. } = entry {
+                *modified = None;
+            }
+        }
+        listing
     }
 
     /// Returns true if everything in this listing is the same in `other`.

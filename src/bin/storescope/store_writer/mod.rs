@@ -17,6 +17,7 @@
 //! | `links` | Chooses the symbolic links that may be written through. |
 //! | `transition` | Moves the files to either state, from any state in between. |
 //! | `preflight` | Checks permissions and free space before the first change. |
+//! | `startup_traces` | Whether a broker has run since the repair. |
 //! | `undo_file` | The format of undo files. |
 //! | `undo_fit` | Compares a store with an undo file. |
 //! | `mark` | Writes and removes the files for `guard`. |
@@ -40,6 +41,7 @@ mod path;
 mod place;
 mod preflight;
 pub mod side_files;
+mod startup_traces;
 #[cfg(all(test, target_os = "linux"))]
 mod tests;
 pub mod transaction;

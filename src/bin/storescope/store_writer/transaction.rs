@@ -22,6 +22,7 @@ use super::lock::{LockedStore, Locks};
 use super::mark;
 use super::path::RelativePath;
 use super::preflight::{SpaceBudget, ensure_writable};
+use super::startup_traces;
 use super::transition::Transition;
 use super::undo_file::{Contents, Header, Manifest, UndoFile};
 use super::undo_fit::{Direction, Move, list_unchanged};
@@ -96,13 +97,15 @@ impl<'d> Locked<'d> {
         links::confine(store.disk, location, &draft.changes)?;
         ensure_writable(root, &draft.changes)?;
         let temporary_locks = &store.locks.temporary;
+        let unchanged = list_unchanged(location, &draft.changes, temporary_locks)?;
         let manifest = Manifest {
             header: Header::default(),
             root: root.display().to_string(),
             directories: location.directories.clone(),
             lock_files: location.lock_files.clone(),
             temporary_lock_files: temporary_locks.clone(),
-            unchanged: list_unchanged(location, &draft.changes, temporary_locks)?,
+            checksums: startup_traces::checksums(location, &unchanged),
+            unchanged,
             changes: draft.changes.clone(),
         };
         repair

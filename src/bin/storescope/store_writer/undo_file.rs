@@ -16,6 +16,7 @@ use super::error::{Error, IoResultExt, Result, shown};
 use super::file_use::FileUse;
 use super::listing::Listing;
 use super::path::RelativePath;
+use super::startup_traces::Checksums;
 use rawzip::{
     CompressionMethod, DataDescriptorOutput, ZipArchive, ZipArchiveWriter, ZipVerification,
 };
@@ -81,6 +82,9 @@ pub(super) struct Manifest {
     pub changes: Changes,
     /// All other files and folders.
     pub unchanged: Listing,
+    /// The checksums of the small files among them.
+    #[serde(default)]
+    pub checksums: Checksums,
 }
 
 /// Everything that goes into a new undo file.

@@ -6,6 +6,7 @@ use super::error::{Error, Result, shown};
 use super::links::{self, Link};
 use super::listing::Listing;
 use super::path::RelativePath;
+use super::startup_traces;
 use super::transition::Transition;
 use super::undo_file::UndoFile;
 use crate::marks;
@@ -17,7 +18,7 @@ use storescope::language::keys;
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Direction {
     Complete,
-    /// With `is_forced`, the files that the repair does not affect may have changed since.
+    /// With `is_forced`, the files that the repair does not affect may have other times.
     Revert {
         is_forced: bool,
     },
@@ -75,14 +76,15 @@ impl<'a> Move<'a> {
         if let Some(difference) = self.transition.find_foreign_change()? {
             return Err(misfit(difference).then_text(keys::REPAIR_ERROR_MISFIT_REPAIRED));
         }
-        match self.change_since_repair(others) {
-            Some(difference) if self.direction != (Direction::Revert { is_forced: true }) => {
-                Err(misfit(difference).then_text(keys::REPAIR_ERROR_MISFIT_OTHERS))
+        if let Some(difference) = self.change_since_repair(others) {
+            if let Some(trace) = startup_traces::find(self.location, &self.undo.manifest, others) {
+                return Err(misfit(trace).then_text(keys::REPAIR_ERROR_MISFIT_STARTED));
             }
-            _ => self
-                .transition
-                .ensure_folders_removable(self.direction.side()),
+            if self.direction != (Direction::Revert { is_forced: true }) {
+                return Err(misfit(difference).then_text(keys::REPAIR_ERROR_MISFIT_OTHERS));
+            }
         }
+        (self.transition).ensure_folders_removable(self.direction.side())
     }
 
     pub fn change_since_repair(&self, others: &Listing) -> Option<Error> {

@@ -126,17 +126,24 @@ fn files_that_no_broker_reads_block_nothing() {
 }
 
 #[test]
-fn a_forced_revert_accepts_changes_to_other_files_only() {
+fn a_forced_revert_accepts_only_new_times_of_other_files() {
     let store = Fixture::new();
-    let mut expected = Snapshot::of(store.root()).files();
+    let expected = Snapshot::of(store.root()).files();
     let undo = store.repair(&mut FaultyDisk::default()).unwrap();
-    fs::write(store.root().join("a/untouched"), "new").unwrap();
-    expected.insert("a/untouched".into(), b"new".to_vec());
+    let untouched = store.root().join("a/untouched");
+    let content = fs::read(&untouched).unwrap();
+    for other_content in [vec![b'?'; content.len()], content.repeat(2)] {
+        fs::write(&untouched, other_content).unwrap();
+        assert_refused(&store, "a broker seems to have started", |disk| {
+            force_revert(disk, &store.location, &undo)
+        });
+    }
+    fs::write(&untouched, content).unwrap();
     assert_refused(&store, "--force", |disk| {
         revert(disk, &store.location, &undo)
     });
     let other = force_revert(&mut FaultyDisk::default(), &store.location, &undo).unwrap();
-    assert_eq!(other.unwrap().to_string(), "a/untouched has changed.");
+    assert!(other.unwrap().to_string().starts_with("a/untouched"));
     assert!(Snapshot::of(store.root()).files() == expected);
     overwrite(&store.root().join("a/log"), 4095);
     assert_refused(&store, "a/log has changed", |disk| {
