@@ -547,6 +547,23 @@ impl<'c> ClusterDiagnosis<'c> {
                 .all(|problem| problem.need() == Need::Nothing)
     }
 
+    /// Returns the nodes whose copies must be repaired or examined before they start.
+    pub fn nodes_with_unready_logs(&self) -> BTreeSet<usize> {
+        use ClusterCause::{Altered, Holes, MetadataFork, Recreated, SameNode};
+        let mut nodes = BTreeSet::new();
+        for problem in self.problems.iter().filter(|it| it.need() != Need::Nothing) {
+            match problem.cause {
+                // A second copy of one node's store is a backup, which nobody starts.
+                SameNode(_) => {}
+                Altered | Holes | MetadataFork(_) | Recreated => {
+                    nodes.extend(0..self.comparison.nodes.len());
+                }
+                _ => nodes.extend(&problem.nodes),
+            }
+        }
+        nodes
+    }
+
     /// Returns true if the nodes differ, or if they may not start as they are.
     pub(super) fn needs_attention(&self) -> bool {
         let comparison = self.comparison;

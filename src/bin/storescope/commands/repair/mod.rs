@@ -248,7 +248,7 @@ impl Chosen<'_> {
         let links = self.target.links()?;
         let report = Report::new(self.args, &self.promise);
         let uncopied = if self.other_nodes.is_empty() {
-            Ok(Vec::new())
+            Ok(uncopied::Remaining::default())
         } else {
             let repaired = self.analysis.with_plan(self.choice.plan);
             uncopied::find(

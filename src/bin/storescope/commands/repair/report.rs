@@ -6,7 +6,7 @@ use super::promise::Promise;
 use super::result::{Assessment, Recovered, RepairResult, WrittenTo};
 use super::settings::{PathSettings, Replacement};
 use super::target::Target;
-use super::uncopied::{self, UncopiedLog};
+use super::uncopied::{self, Remaining, UncopiedLog};
 use crate::args::Args;
 use crate::exit::{EXIT_NEEDS_ATTENTION, EXIT_OK, attention_status};
 use crate::store_writer::links::Link;
@@ -36,6 +36,7 @@ pub struct Report<'a> {
     /// True if files were written, and then found to be as intended.
     is_verified: bool,
     uncopied: Vec<UncopiedLog>,
+    unready_nodes: Vec<String>,
 }
 
 impl<'a> Report<'a> {
@@ -49,6 +50,7 @@ impl<'a> Report<'a> {
             advice: None,
             is_verified: false,
             uncopied: Vec::new(),
+            unready_nodes: Vec::new(),
         }
     }
 
@@ -56,10 +58,19 @@ impl<'a> Report<'a> {
     pub fn print_unchanged(
         mut self,
         choice: &Choice<'_>,
-        uncopied: Result<Vec<UncopiedLog>, Error>,
+        uncopied: Result<Remaining, Error>,
     ) -> ExitCode {
         if !is_complete(&uncopied) {
             self.add_text(keys::REPAIR_NOTHING_COPIED, facts! {});
+            self.add_plan_settings();
+            self.add_uncopied(uncopied);
+            return self.finish(EXIT_NEEDS_ATTENTION);
+        }
+        if has_unready_nodes(&uncopied) {
+            self.add_text(
+                keys::REPAIR_NOTHING_ON_NODE,
+                facts! { node = shown(&self.args.path) },
+            );
             self.add_plan_settings();
             self.add_uncopied(uncopied);
             return self.finish(EXIT_NEEDS_ATTENTION);
@@ -93,7 +104,7 @@ impl<'a> Report<'a> {
         choice: &Choice<'_>,
         target: &Target<'_>,
         links: &[Link],
-        uncopied: Result<Vec<UncopiedLog>, Error>,
+        uncopied: Result<Remaining, Error>,
     ) -> ExitCode {
         let language = self.args.language;
         let plan = choice.plan;
@@ -167,7 +178,7 @@ impl<'a> Report<'a> {
             self.add_advice(recovered);
         }
         let action = self.advice.as_ref().map(|advice| advice.action);
-        let is_ready = action == Some(AdvisedAction::Start);
+        let is_ready = action == Some(AdvisedAction::Start) && self.unready_nodes.is_empty();
         self.is_verified &= is_complete;
         let status = attention_status(!(self.is_verified && is_ready));
         self.finish(status)
@@ -195,16 +206,28 @@ impl<'a> Report<'a> {
         }
     }
 
-    /// Says what the node lacks that the other nodes have, or why that is unknown.
-    fn add_uncopied(&mut self, uncopied: Result<Vec<UncopiedLog>, Error>) {
+    /// Says what the nodes still lack, or why that is unknown, and how to repair them all.
+    fn add_uncopied(&mut self, uncopied: Result<Remaining, Error>) {
+        let language = self.args.language;
         match uncopied {
-            Ok(logs) if logs.is_empty() => {}
-            Ok(logs) => {
-                self.warn(&uncopied::describe(&logs, self.args.language));
-                self.uncopied = logs;
+            Ok(remaining) => {
+                (self.uncopied, self.unready_nodes) = (remaining.uncopied, remaining.unready_nodes);
+                if self.uncopied.is_empty() && self.unready_nodes.is_empty() {
+                    return;
+                }
             }
-            Err(error) => self.warn(&error.text(self.args.language)),
+            Err(error) => self.warn(&error.text(language)),
         }
+        if !self.uncopied.is_empty() {
+            self.warn(&uncopied::describe(&self.uncopied, language));
+        }
+        if !self.unready_nodes.is_empty() {
+            let nodes = &self.unready_nodes;
+            let facts = facts! { nodes = Fact::text(nodes.join(", ")), n = nodes.len() };
+            self.warn(&language.plain(keys::REPAIR_UNREADY_NODES, &facts));
+        }
+        self.warn(language.text(keys::REPAIR_USE_ALL_NODES));
+        self.add_line_or_note(format!("  {}", uncopied::repair_of_all_nodes(self.args)));
     }
 
     /// Says what has been checked, or which check has failed. A repair that has left messages on
@@ -248,7 +271,8 @@ impl<'a> Report<'a> {
         let language = self.args.language;
         let summary = summary(&outcome, Some(&plans), &[], language);
         // `recover` knows neither the original nor the other nodes, so it cannot overrule them.
-        if self.is_verified && is_complete(&uncopied) || summary.action != AdvisedAction::Start {
+        let may_start = is_complete(&uncopied) && !has_unready_nodes(&uncopied);
+        if self.is_verified && may_start || summary.action != AdvisedAction::Start {
             self.lines.push(String::new());
             self.add_text(keys::REPAIR_ADVICE, facts! {});
             let warnings = summary.warnings.iter().map(|warning| &warning.short);
@@ -400,8 +424,13 @@ impl<'a> Report<'a> {
             "verified": self.is_verified,
             "links": self.links,
             "uncopied": self.uncopied,
+            "unreadyNodes": self.unready_nodes,
         });
-        if let Some(advice) = self.advice {
+        // The advice knows only one node, so its "start" would be wrong while another is not ready.
+        let is_wrong = |advice: &Advice| {
+            advice.action == AdvisedAction::Start && !self.unready_nodes.is_empty()
+        };
+        if let Some(advice) = self.advice.filter(|advice| !is_wrong(advice)) {
             answer["advice"] = serde_json::json!(advice);
         }
         self.args.print_result_lines([answer.to_string()], status)
@@ -409,8 +438,14 @@ impl<'a> Report<'a> {
 }
 
 /// Returns true if the node is known to have all that the other nodes have.
-fn is_complete(uncopied: &Result<Vec<UncopiedLog>, Error>) -> bool {
-    uncopied.as_ref().is_ok_and(Vec::is_empty)
+fn is_complete(uncopied: &Result<Remaining, Error>) -> bool {
+    uncopied
+        .as_ref()
+        .is_ok_and(|remaining| remaining.uncopied.is_empty())
+}
+
+fn has_unready_nodes(remaining: &Result<Remaining, Error>) -> bool {
+    (remaining.as_ref()).is_ok_and(|remaining| !remaining.unready_nodes.is_empty())
 }
 
 fn are_writes_to_same_file(first: &Step, second: &Step) -> bool {

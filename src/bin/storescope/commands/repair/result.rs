@@ -4,7 +4,7 @@
 use super::Result;
 use super::promise::{Promise, unread};
 use super::settings::PathSettings;
-use super::uncopied::{self, UncopiedLog};
+use super::uncopied::{self, Remaining};
 use crate::args::{Args, Command};
 use crate::input::{OtherNodes, note_ignored_input, open_for_command};
 use crate::progress::with_read_progress;
@@ -39,7 +39,7 @@ pub enum WrittenTo {
 pub struct Recovered {
     pub outcome: Outcome,
     pub plans: Vec<Plan>,
-    pub uncopied: Result<Vec<UncopiedLog>>,
+    pub uncopied: Result<Remaining>,
 }
 
 /// What `recover` says about the result, unless it fails, and whether the result keeps the promise.

@@ -1,17 +1,25 @@
-//! Finds the messages that a node still lacks after a repair from other nodes.
+//! Finds what a repair of one node from the others leaves undone.
 
 use super::Result;
 use crate::args::Args;
+use crate::commands::cluster_screen::invocation;
+use crate::flags;
 use crate::input::OtherNodes;
 use crate::nodes::open::explain;
 use crate::progress::with_read_progress;
 use crate::store_writer::Error;
 use serde::Serialize;
+use std::path::PathBuf;
+use storescope::advice::ClusterDiagnosis;
 use storescope::broker::RecoveryOptions;
-use storescope::contents::replicas::Refusal;
+use storescope::contents::replicas::{Refusal, ReplicaComparison};
 use storescope::language::{Language, keys};
 use storescope::model::Fact;
+use storescope::model::result::advice::AdvisedAction;
+use storescope::store::disk::common_folder;
 use storescope::view_model::cluster::advice::with_words;
+use storescope::view_model::cluster::words::{NODE_PLACEHOLDER, repair_command};
+use storescope::view_model::summary::ShellCommand;
 use storescope::{Analysis, facts};
 
 /// A log of which the other nodes have more messages.
@@ -24,14 +32,24 @@ pub struct UncopiedLog {
     request: Option<String>,
 }
 
+/// What keeps the given nodes from starting, apart from the advice for the repaired one.
+#[derive(Default)]
+pub struct Remaining {
+    pub uncopied: Vec<UncopiedLog>,
+    /// The names of the other nodes that need a repair themselves.
+    pub unready_nodes: Vec<String>,
+}
+
 /// Compares `node` with the `others`.
-pub fn find(args: &Args, node: &Analysis, others: &OtherNodes) -> Result<Vec<UncopiedLog>> {
+pub fn find(args: &Args, node: &Analysis, others: &OtherNodes) -> Result<Remaining> {
     if others.is_empty() {
-        return Ok(Vec::new());
+        return Ok(Remaining::default());
     }
     // Each node has its own settings.
     let options = RecoveryOptions {
         release: node.options().release.clone(),
+        at: node.options().at,
+        disk_usage: node.options().disk_usage,
         ..RecoveryOptions::default()
     };
     let mut nodes = vec![(
@@ -62,7 +80,65 @@ pub fn find(args: &Args, node: &Analysis, others: &OtherNodes) -> Result<Vec<Unc
             missing,
             request: request_for(log),
         });
-    Ok(logs.collect())
+    Ok(Remaining {
+        uncopied: logs.collect(),
+        unready_nodes: unready_others(&nodes, &comparison)?,
+    })
+}
+
+/// Names the nodes after the first whose logs or other files are not ready for a startup.
+fn unready_others(
+    nodes: &[(String, Analysis)],
+    comparison: &ReplicaComparison,
+) -> Result<Vec<String>> {
+    let by_logs = ClusterDiagnosis::new(comparison).nodes_with_unready_logs();
+    let mut names = Vec::new();
+    for (index, (name, node)) in nodes.iter().enumerate().skip(1) {
+        let mut same_nodes = comparison.same_nodes.iter();
+        let is_backup = same_nodes.any(|same| same.nodes == [0, index]);
+        if is_backup || comparison.nodes[index].running {
+            continue;
+        }
+        // A partial copy gets no advice, and its own host has the files that it lacks.
+        let needs_steps = || {
+            let diagnosis = with_read_progress(|progress| node.diagnosis(progress));
+            let action = diagnosis.map_err(not_compared)?.action();
+            Ok::<_, Error>(!matches!(
+                action,
+                AdvisedAction::Start | AdvisedAction::Unknown
+            ))
+        };
+        if by_logs.contains(&index) || needs_steps()? {
+            names.push(name.clone());
+        }
+    }
+    Ok(names)
+}
+
+/// Returns the command that repairs every node that the arguments name.
+pub fn repair_of_all_nodes(args: &Args) -> ShellCommand {
+    let stores = [&args.paths].into_iter().chain(&args.other_stores);
+    let names: Vec<_> = stores.map(|paths| name_as_node(paths)).collect();
+    let mut invocation = invocation(args, names.iter().map(String::as_str));
+    // Each node finds its own settings.
+    let own = [flags::CONF, flags::STORE].map(|option| format!("--{option}"));
+    (invocation.options).retain(|(option, _)| !own.contains(option));
+    repair_command(&invocation, "--in-place --undo")
+}
+
+/// Each path counts as a node there, so several directories are named by the folder above them.
+fn name_as_node(paths: &[PathBuf]) -> String {
+    let folder = match paths {
+        [only] => Some(only.clone()),
+        _ => common_folder(paths).ok().filter(|above| {
+            let is_child = |path: &PathBuf| {
+                path.canonicalize()
+                    .is_ok_and(|path| path.parent() == Some(above))
+            };
+            paths.iter().all(is_child)
+        }),
+    };
+    folder.map_or(NODE_PLACEHOLDER.to_owned(), |it| it.display().to_string())
 }
 
 /// Says why the nodes could not be compared.
