@@ -88,6 +88,10 @@ pub(crate) enum ClusterCause<'c> {
     NoReplica,
     /// Partitions may wait for a node that is gone.
     NoLeader,
+    /// No remaining replica of some partitions was in sync.
+    StaleSurvivors,
+    /// Some partitions have fewer replicas left than a write needs.
+    TooFewReplicas,
     /// `guard` would hold a node for entries that no other has either, until a repair records that.
     Held,
     FailedStartup,
@@ -117,6 +121,8 @@ impl ClusterProblem<'_> {
             | ClusterCause::EmptyBroker
             | ClusterCause::NoMaster
             | ClusterCause::NoSlave
+            | ClusterCause::StaleSurvivors
+            | ClusterCause::TooFewReplicas
             | ClusterCause::NoReplica => true,
             _ => self.lost.as_it_is > Some(0) || self.need() == Need::Obstacle,
         }
@@ -168,6 +174,8 @@ impl ClusterProblem<'_> {
             | Cause::LostTail
             | Cause::OldFork
             | Cause::NoLeader
+            | Cause::StaleSurvivors
+            | Cause::TooFewReplicas
             | Cause::EmptyBroker => Need::Nothing,
             Cause::FailedStartup | Cause::NoMaster | Cause::NoSlave => Need::OwnSteps,
             Cause::Own(problem) => match problem.action {
@@ -339,7 +347,9 @@ impl<'c> ClusterDiagnosis<'c> {
         self.add_if(ClusterCause::NoMaster, gone.lacks_master);
         self.add_if(ClusterCause::NoSlave, gone.lacks_slave);
         self.add_if(ClusterCause::NoReplica, !gone.lost.is_empty());
+        self.add_if(ClusterCause::StaleSurvivors, !gone.stale.is_empty());
         self.add_if(ClusterCause::NoLeader, !gone.waiting.is_empty());
+        self.add_if(ClusterCause::TooFewReplicas, !gone.unwritable.is_empty());
     }
 
     fn add_refusals(&mut self) {
@@ -571,6 +581,8 @@ impl<'c> ClusterDiagnosis<'c> {
             || comparison.has_unexplained_difference()
             || comparison.nodes.iter().any(|node| !node.starts)
             || self.has(ClusterCause::NoReplica)
+            || self.has(ClusterCause::StaleSurvivors)
+            || self.has(ClusterCause::TooFewReplicas)
             || self.has(ClusterCause::EmptyBroker)
             || self.action() != AdvisedAction::Start
     }
@@ -638,7 +650,10 @@ fn lost_by(cause: ClusterCause<'_>, logs: &[&ComparedLog], has_partitions: bool)
         ClusterCause::Holes if sum(|repair| repair.after_hole) > Some(0) => {
             (sum(|repair| repair.after_hole), Some(0))
         }
-        ClusterCause::Lagging | ClusterCause::OldFork | ClusterCause::NoLeader => both(Some(0)),
+        ClusterCause::Lagging
+        | ClusterCause::OldFork
+        | ClusterCause::NoLeader
+        | ClusterCause::TooFewReplicas => both(Some(0)),
         ClusterCause::Refused(Refusal::OtherEpochs { .. }) => {
             let lost = logs
                 .iter()

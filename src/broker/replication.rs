@@ -86,6 +86,9 @@ pub struct Membership {
     pub is_complete: bool,
     pub assignments: BTreeMap<String, Assignment>,
     pub quorum: QuorumCopy,
+    /// How many replicas a write needs by the node's settings file.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub min_in_sync: Option<usize>,
 }
 
 impl Membership {
@@ -138,6 +141,12 @@ pub struct Assignment {
     pub electable: Vec<String>,
     /// True if the older entries are in remote storage.
     pub is_tiered: bool,
+    /// The replicas that have every committed entry. It is `None` if the metadata may be outdated.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub complete: Option<Vec<String>>,
+    /// How many replicas a write needs, if the metadata overrides the settings files.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub min_in_sync: Option<usize>,
 }
 
 /// Returns the edits that copy the entries of `gap` from `source` into `log`, which is in `store`.

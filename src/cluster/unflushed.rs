@@ -35,7 +35,7 @@ pub(super) fn last_write_ms(survey: &Survey, node: usize) -> Option<i64> {
 }
 
 /// Returns the time of the last message that any copy has.
-fn last_time(log: &SharedLog) -> Option<i64> {
+pub(super) fn last_time(log: &SharedLog) -> Option<i64> {
     let last_runs = log.copies.iter().filter_map(|copy| {
         let mut runs = copy.log.runs.iter();
         runs.rfind(|run| !run.is_filler && run.messages > 0 && run.time_ms > 0)

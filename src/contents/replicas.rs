@@ -80,6 +80,16 @@ pub struct GoneNodes {
     pub lacks_master: bool,
     /// True if only a master remains, and it acknowledges nothing without a slave.
     pub lacks_slave: bool,
+    /// The logs of which no remaining replica was in sync, so that they may lack the newest
+    /// acknowledged messages.
+    pub stale: Vec<String>,
+    /// The logs for which the files do not show whether a remaining replica was in sync.
+    pub possibly_stale: Vec<String>,
+    /// The time from which the logs of both kinds may lack messages, unless one of them is empty.
+    pub stale_from_ms: Option<i64>,
+    /// The partitions whose remaining replicas are fewer than `min.insync.replicas`, each with
+    /// their number.
+    pub unwritable: Vec<(String, usize)>,
 }
 
 /// What a node's own files show about its reliance on the other nodes.

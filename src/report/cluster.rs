@@ -90,6 +90,9 @@ fn redact(comparison: &mut ReplicaComparison) {
         .chain(&mut comparison.recreated)
         .chain(&mut comparison.gone.waiting)
         .chain(&mut comparison.gone.lost)
+        .chain(&mut comparison.gone.stale)
+        .chain(&mut comparison.gone.possibly_stale)
+        .chain(comparison.gone.unwritable.iter_mut().map(|(name, _)| name))
         .chain(problems.flat_map(|problem| &mut problem.logs))
     {
         // A commit log has no partition number, and the same name in every store.

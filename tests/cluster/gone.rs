@@ -43,6 +43,25 @@ fn partitions_that_would_wait_get_an_election_once_the_copies_are_equal() {
     assert_eq!(cluster.run_alone(guard).status.code(), Some(0));
 }
 
+/// Kafka 4.4.0 lost 40 of 100 records in the election. With `min.insync.replicas=2`, pay-0 then
+/// refused every `acks=all` send.
+#[test]
+fn a_survivor_outside_the_in_sync_set_is_not_called_complete() {
+    let cluster = Cluster::with_nodes("kafka-gone-stale-survivor", "k1.properties c.properties");
+    let said = cluster.expect("replicas --gone 2", 1);
+    assert!(shows(&said, "cluster.step.resend-stale"), "{said}");
+    assert!(!said.contains("loses nothing"), "{said}");
+    let answer = comparison(&cluster, "--gone 2");
+    assert_eq!(answer["gone"]["stale"], json!(["log-0"]));
+    assert_eq!(answer["gone"]["unwritable"], json!([["pay-0", 1]]));
+    let lowers = "--entity-name pay --add-config min.insync.replicas=1";
+    assert!(commands(&answer).last().unwrap().ends_with(lowers));
+
+    cluster.expect("report --gone 2 -o report.md", 1);
+    let report = fs::read_to_string(cluster.path("report.md")).unwrap();
+    assert!(report.contains("min.insync.replicas=1") && !report.contains("pay"));
+}
+
 #[test]
 fn a_replica_that_was_not_given_names_the_option() {
     let cluster = without_node_1();
@@ -93,6 +112,7 @@ fn a_slave_is_promoted_if_its_master_is_gone() {
     let cluster = Cluster::with_nodes("rocketmq-master-behind", "s/store");
     let said = cluster.expect("replicas --gone 0", 1);
     assert!(shows(&said, "cluster.step.promote"), "{said}");
+    assert!(shows(&said, "cluster.step.resend-possibly-stale"), "{said}");
 }
 
 /// The slave's own plan truncated at the damage, to fetch the rest from a master that is gone.

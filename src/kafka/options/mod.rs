@@ -100,8 +100,10 @@ pub(crate) const SETTINGS: [&str; 16] = [
 
 /// The broker settings that suggest how many replicas a topic has. They affect the advice, but not
 /// the simulated startup.
-pub(crate) const REPLICATION_SETTINGS: [&str; 2] =
-    ["default.replication.factor", "min.insync.replicas"];
+pub(crate) const REPLICATION_SETTINGS: [&str; 2] = ["default.replication.factor", MIN_IN_SYNC];
+
+/// A partition with fewer in-sync replicas refuses every `acks=all` write.
+pub(crate) const MIN_IN_SYNC: &str = "min.insync.replicas";
 
 /// With this setting, a replica that is not in sync can be elected.
 pub(crate) const UNCLEAN_ELECTION: &str = "unclean.leader.election.enable";

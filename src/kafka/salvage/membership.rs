@@ -10,9 +10,10 @@ use crate::kafka::analysis::consumer::LoadedBroker;
 use crate::kafka::format::layout;
 use crate::kafka::open::cluster::read_node_id;
 use crate::kafka::open::cluster_image::ClusterImage;
-use crate::kafka::options::{REMOTE_STORAGE, REPLICATION_SETTINGS, UNCLEAN_ELECTION};
+use crate::kafka::options::{MIN_IN_SYNC, REMOTE_STORAGE, REPLICATION_SETTINGS, UNCLEAN_ELECTION};
 use crate::model::result::effects::ReplicationRole;
 use crate::store::{ReadError, Store, StorePath};
+use std::collections::BTreeMap;
 
 pub(super) fn read(store: &Store, options: &RecoveryOptions) -> Result<Membership, ReadError> {
     let image = ClusterImage::read_past_damage(store)?;
@@ -25,6 +26,7 @@ pub(super) fn read(store: &Store, options: &RecoveryOptions) -> Result<Membershi
         return Ok(Membership {
             node_count: usize_of(pos_of(counts.max().unwrap_or(0))),
             quorum,
+            min_in_sync: min_in_sync(&options.settings),
             ..Membership::default()
         });
     };
@@ -38,6 +40,8 @@ pub(super) fn read(store: &Store, options: &RecoveryOptions) -> Result<Membershi
     let names = |ids: &[i64]| ids.iter().map(i64::to_string).collect();
     let assignments = image.partitions().map(|(topic, id, number, partition)| {
         let mut electable = [&*partition.isr, &*partition.eligible].concat();
+        let complete = (!image.may_be_outdated()).then(|| names(&electable));
+        let mut overrides = image.configs.get(topic).into_iter().chain([&of_broker]);
         if electable.is_empty() || image.may_be_outdated() || is_enabled(topic, UNCLEAN_ELECTION) {
             electable.clone_from(&partition.replicas);
         }
@@ -47,6 +51,8 @@ pub(super) fn read(store: &Store, options: &RecoveryOptions) -> Result<Membershi
             replicas: names(&partition.replicas),
             electable: names(&electable),
             is_tiered: is_enabled(topic, REMOTE_STORAGE),
+            complete,
+            min_in_sync: overrides.find_map(min_in_sync),
         };
         (format!("{topic}-{number}"), assignment)
     });
@@ -56,7 +62,12 @@ pub(super) fn read(store: &Store, options: &RecoveryOptions) -> Result<Membershi
         is_complete: image.first_hole.is_none() && !image.has_dangling_record,
         assignments: assignments.collect(),
         quorum,
+        min_in_sync: min_in_sync(&options.settings),
     })
+}
+
+fn min_in_sync(settings: &BTreeMap<String, String>) -> Option<usize> {
+    settings.get(MIN_IN_SYNC)?.trim().parse().ok()
 }
 
 pub(super) fn replica_state(

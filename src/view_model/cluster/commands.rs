@@ -23,10 +23,18 @@ impl ClusterWords<'_> {
         }];
         own.options
             .retain(|(option, _)| !CLUSTER_OPTIONS.contains(&option.as_str()));
-        own.command(
-            name,
-            &arguments.iter().map(String::as_str).collect::<Vec<_>>(),
-        )
+        let address = self.invocation.paths.get(node);
+        if address.is_none_or(|address| split_host(address).is_some()) {
+            // The files in this host's folder are not on the node's.
+            own.existing_outputs.clear();
+            own.earlier_exports.clear();
+        }
+        let arguments: Vec<_> = arguments.iter().map(String::as_str).collect();
+        let mut command = own.command(name, &arguments);
+        if command.exported_file().is_some() {
+            command.leave_out(&own.earlier_exports);
+        }
+        command
     }
 }
 
@@ -64,6 +72,22 @@ pub(super) fn unclean_election_of_all() -> ShellCommand {
         "--bootstrap-server HOST:PORT",
         "--election-type unclean",
         "--all-topic-partitions",
+    ];
+    ShellCommand {
+        subcommand: None,
+        words: words.map(str::to_owned).into(),
+    }
+}
+
+/// Returns the command that lets `topic` accept `acks=all` writes with this many `replicas`.
+pub(super) fn lower_min_in_sync(topic: &str, replicas: usize) -> ShellCommand {
+    let words = [
+        "kafka-configs.sh",
+        "--bootstrap-server HOST:PORT",
+        "--alter",
+        "--entity-type topics",
+        &format!("--entity-name {}", shell_word(topic)),
+        &format!("--add-config min.insync.replicas={replicas}"),
     ];
     ShellCommand {
         subcommand: None,

@@ -16,6 +16,7 @@
 
 pub mod advice;
 mod commands;
+mod gone;
 pub(crate) mod incident;
 pub(crate) mod node_report;
 #[doc(hidden)]

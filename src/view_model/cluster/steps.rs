@@ -1,6 +1,6 @@
 //! Puts the steps for a cluster in order, each with its command.
 
-use super::commands::{unclean_election, unclean_election_of_all};
+use super::commands::unclean_election_of_all;
 use super::words::{ClusterWords, repair_command};
 use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
 use crate::collections::{SortedMap, SortedSet};
@@ -51,9 +51,11 @@ impl ClusterWords<'_> {
         // The offsets in a node's own steps are those of its copy as it is.
         if !self.advises_repair() {
             steps.extend(self.election_step());
+            steps.extend(self.step_to_accept_writes());
             steps.extend(self.steps_for_running_nodes());
         }
         steps.extend(self.steps_for_producers());
+        steps.extend(self.steps_for_stale_logs());
         steps
     }
 
@@ -300,16 +302,6 @@ impl ClusterWords<'_> {
     /// that must lead was in sync.
     pub(super) fn has_controller(&self) -> bool {
         self.diagnosis.comparison.identity == Some(IdentityKind::BrokerIdentity)
-    }
-
-    /// An unclean election loses nothing only if every copy that can win it is complete.
-    fn election_step(&self) -> Option<DescribedStep> {
-        let waiting = &self.diagnosis.comparison.gone.waiting;
-        (!waiting.is_empty() && self.diagnosis.has_equal_logs()).then(|| {
-            let text = self.sentence(keys::CLUSTER_STEP_ELECT, facts! { ids = self.gone_ids() });
-            let problems = self.indexes_where(|problem| problem.cause == ClusterCause::NoLeader);
-            step(text, problems, [unclean_election(waiting)])
-        })
     }
 
     /// Merges what the nodes themselves advise for the time after the startup.

@@ -69,6 +69,9 @@ fn tone(diagnosis: &ClusterDiagnosis<'_>) -> Tone {
     match diagnosis.action() {
         _ if diagnosis.needs(Need::Obstacle) => Tone::Lost,
         _ if comparison.quorum_obstacle.is_some() || !comparison.gone.lost.is_empty() => Tone::Lost,
+        _ if !comparison.gone.stale.is_empty() => Tone::Lost,
+        AdvisedAction::Start if !comparison.gone.unwritable.is_empty() => Tone::Warn,
+        AdvisedAction::Start if !comparison.gone.possibly_stale.is_empty() => Tone::Warn,
         AdvisedAction::Start if logs_are_equal => Tone::Verified,
         AdvisedAction::Start if !has_hidden_loss => Tone::Trusted,
         AdvisedAction::Start | AdvisedAction::Configure | AdvisedAction::Unknown => Tone::Warn,

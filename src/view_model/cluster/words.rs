@@ -120,8 +120,11 @@ impl ClusterWords<'_> {
                 keys::CLUSTER_HEAD_ABSENT_UNEQUAL
             }
             _ if diagnosis.has(ClusterCause::Absent) => keys::CLUSTER_HEAD_ABSENT,
+            _ if diagnosis.has(ClusterCause::StaleSurvivors) => keys::CLUSTER_HEAD_STALE_SURVIVORS,
             _ if lost > 0 => keys::CLUSTER_HEAD_LOSES,
             _ if diagnosis.has(ClusterCause::NoLeader) => keys::CLUSTER_HEAD_NO_LEADER,
+            _ if diagnosis.has(ClusterCause::TooFewReplicas) => keys::CLUSTER_HEAD_TOO_FEW_REPLICAS,
+            _ if !comparison.gone.possibly_stale.is_empty() => keys::CLUSTER_HEAD_POSSIBLY_STALE,
             _ if !comparison.gone.ids.is_empty() => keys::CLUSTER_HEAD_REMAINING,
             _ if diagnosis.has(ClusterCause::OldFork) => keys::CLUSTER_HEAD_OLD_FORK,
             _ if diagnosis.has(ClusterCause::Lagging) => keys::CLUSTER_HEAD_LAGGING,
@@ -130,7 +133,8 @@ impl ClusterWords<'_> {
         };
         let mut facts =
             facts! { lost = self.messages(lost), saved = saved, nodes = self.broker_count() };
-        facts.extend(facts! { n = comparison.gone.lost.len() });
+        facts
+            .extend(facts! { n = comparison.gone.lost.len(), stale = comparison.gone.stale.len() });
         if exported > 0 {
             facts.extend(facts! { exported = exported });
         }
@@ -283,6 +287,8 @@ impl ClusterWords<'_> {
             (ClusterCause::NoMajority | ClusterCause::NoMaster, _) => facts! { ids = self.gone_ids() },
             (ClusterCause::NoReplica, _) => facts! { ids = self.gone_ids(), logs = self.list(comparison.gone.lost.iter().map(String::as_str)) },
             (ClusterCause::NoLeader, _) => facts! { ids = self.gone_ids(), logs = self.list(comparison.gone.waiting.iter().map(String::as_str)) },
+            (ClusterCause::StaleSurvivors, _) => facts! { ids = self.gone_ids(), logs = self.list(comparison.gone.stale.iter().map(String::as_str)) },
+            (ClusterCause::TooFewReplicas, _) => facts! { ids = self.gone_ids(), logs = self.list(comparison.gone.unwritable.iter().map(|(name, _)| name.as_str())) },
             (ClusterCause::Recreated, _) => facts! { logs = self.list(comparison.recreated.iter().map(String::as_str)) },
             (ClusterCause::Absent, _) => facts! {
                 ids = self.list(comparison.absent_nodes.iter().map(String::as_str)),
@@ -536,6 +542,8 @@ pub(super) fn texts_of(cause: ClusterCause<'_>) -> (&str, &'static str, Option<&
             Some(keys::CLUSTER_STEP_NO_REPLICA),
         ),
         Cause::NoLeader => ("no-leader", keys::CLUSTER_NO_LEADER, None),
+        Cause::StaleSurvivors => ("stale-survivors", keys::CLUSTER_STALE_SURVIVORS, None),
+        Cause::TooFewReplicas => ("too-few-replicas", keys::CLUSTER_TOO_FEW_REPLICAS, None),
         Cause::WipedVoter => ("wiped-voter", keys::CLUSTER_WIPED_VOTER, None),
         Cause::WipedQuorum => ("wiped-quorum", keys::CLUSTER_WIPED_QUORUM, None),
         Cause::LostQuorum(obstacle) => {

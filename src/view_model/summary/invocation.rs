@@ -29,6 +29,12 @@ pub struct Invocation {
     /// True if only a copy of the store can be repaired.
     pub is_archived: bool,
     pub undo_file: String,
+    /// The names of the lists and exports beside the undo file, which no command may replace.
+    #[serde(default)]
+    pub existing_outputs: Vec<String>,
+    /// The paths of those exports that the steps of an earlier analysis said to send.
+    #[serde(default)]
+    pub earlier_exports: Vec<String>,
     /// True if `paths` are the directories that the file of `--conf` names, and not a copy.
     pub is_named_by_settings: bool,
     /// True if a step may add to those directories, so that `recover` must take them from the file.
@@ -47,6 +53,8 @@ impl Default for Invocation {
             is_named_by_settings: false,
             may_gain_directories: false,
             undo_file: "undo.zip".to_owned(),
+            existing_outputs: Vec::new(),
+            earlier_exports: Vec::new(),
         }
     }
 }
@@ -79,7 +87,7 @@ impl Invocation {
         words.extend(
             arguments
                 .iter()
-                .map(|argument| self.outside_store(argument)),
+                .map(|argument| self.with_usable_output(argument)),
         );
         ShellCommand {
             subcommand: Some(name),
@@ -87,18 +95,26 @@ impl Invocation {
         }
     }
 
-    /// Puts the file that `argument` writes beside the undo file, if the command is run inside the
-    /// store. A script stays where the next command looks for it.
-    fn outside_store(&self, argument: &str) -> String {
-        let name = self.undo_file.trim_start_matches("../");
-        let above = self.undo_file.strip_suffix(name).unwrap_or_default();
-        let is_output = |(before, file): &(&str, &str)| {
-            (before.ends_with("-o") || before.ends_with('>')) && file.strip_suffix(".sh").is_none()
+    /// Gives the file that `argument` writes a name that is not taken, and puts it beside the undo
+    /// file, which is outside the store. A script stays where the next command looks for it.
+    fn with_usable_output(&self, argument: &str) -> String {
+        let output = argument.rsplit_once(' ');
+        let output = output.filter(|(before, _)| before.rsplit(' ').next() == Some("-o"));
+        let parts = output.and_then(|(before, file)| Some((before, file.rsplit_once('.')?)));
+        let Some((before, (stem, extension))) = parts.filter(|(_, (_, end))| *end != "sh") else {
+            return argument.to_owned();
         };
-        match argument.rsplit_once(' ').filter(is_output) {
-            Some((before, file)) => format!("{before} {above}{file}"),
-            None => argument.to_owned(),
-        }
+        let numbered = (2..u32::MAX).map(|number| format!("{stem}-{number}.{extension}"));
+        let mut names = [format!("{stem}.{extension}")].into_iter().chain(numbered);
+        let name = names.find(|name| !self.existing_outputs.contains(name));
+        let (above, name) = (self.output_folder(), name.unwrap_or_default());
+        format!("{before} {above}{name}")
+    }
+
+    /// Returns the way to the nearest folder outside the store, such as `../`, or an empty text.
+    pub fn output_folder(&self) -> &str {
+        let name = self.undo_file.trim_start_matches("../");
+        self.undo_file.strip_suffix(name).unwrap_or_default()
     }
 
     /// Returns the command that explains the input as a broker's log.
@@ -184,6 +200,20 @@ impl ShellCommand {
     /// Returns true if the command answers for the store after its repair.
     pub fn is_after_repair(&self) -> bool {
         self.words.iter().any(|word| word == AFTER_REPAIR)
+    }
+
+    /// Returns the file of messages that the command writes, if it is an export.
+    pub(crate) fn exported_file(&self) -> Option<&str> {
+        let mut words = self.words.iter().rev();
+        let (_, file) = words.find_map(|word| word.rsplit_once("-o "))?;
+        (self.subcommand == Some("export") && file.strip_suffix(".jsonl").is_some()).then_some(file)
+    }
+
+    /// Makes an export leave out the messages that the `earlier` files have.
+    pub(crate) fn leave_out(&mut self, earlier: &[String]) {
+        let options = earlier.iter().map(|file| format!("--except {file}"));
+        let before_output = self.words.len().saturating_sub(1);
+        self.words.splice(before_output..before_output, options);
     }
 
     pub(super) fn lacks_version(&self) -> bool {

@@ -1,0 +1,70 @@
+//! Words the steps that follow the startup of a cluster that has lost a node for good.
+
+use super::commands::{lower_min_in_sync, unclean_election};
+use super::words::ClusterWords;
+use crate::advice::replicas::ClusterCause;
+use crate::collections::SortedMap;
+use crate::facts;
+use crate::language::keys;
+use crate::view_model::summary::{DescribedStep, step};
+
+impl ClusterWords<'_> {
+    /// An unclean election loses nothing only if every copy that can win it is complete.
+    pub(super) fn election_step(&self) -> Option<DescribedStep> {
+        let gone = &self.diagnosis.comparison.gone;
+        let key = if gone.stale.is_empty() && gone.possibly_stale.is_empty() {
+            keys::CLUSTER_STEP_ELECT
+        } else {
+            keys::CLUSTER_STEP_ELECT_STALE
+        };
+        (!gone.waiting.is_empty() && self.diagnosis.has_equal_logs()).then(|| {
+            let text = self.sentence(key, facts! { ids = self.gone_ids() });
+            let problems = self.indexes_where(|problem| problem.cause == ClusterCause::NoLeader);
+            step(text, problems, [unclean_election(&gone.waiting)])
+        })
+    }
+
+    /// The setting applies to a whole topic, so its partition with the fewest replicas decides.
+    pub(super) fn step_to_accept_writes(&self) -> Option<DescribedStep> {
+        let unwritable = &self.diagnosis.comparison.gone.unwritable;
+        let mut by_topic: SortedMap<&str, usize> = SortedMap::new();
+        for (name, remaining) in unwritable {
+            let (topic, _) = name.rsplit_once('-')?;
+            let fewest = by_topic.entry(topic).or_insert(*remaining);
+            *fewest = (*fewest).min(*remaining);
+        }
+        (!unwritable.is_empty()).then(|| {
+            let facts = facts! { ids = self.gone_ids() };
+            let topics = by_topic.into_iter();
+            step(
+                self.sentence(keys::CLUSTER_STEP_ACCEPT_WRITES, facts),
+                self.indexes_where(|problem| problem.cause == ClusterCause::TooFewReplicas),
+                topics.map(|(topic, replicas)| lower_min_in_sync(topic, replicas)),
+            )
+        })
+    }
+
+    /// Says what producers must send again because only the node that is gone may have had it.
+    pub(super) fn steps_for_stale_logs(&self) -> Vec<DescribedStep> {
+        let gone = &self.diagnosis.comparison.gone;
+        let known = self.indexes_where(|problem| problem.cause == ClusterCause::StaleSurvivors);
+        let kinds = [
+            (&gone.stale, keys::CLUSTER_STEP_RESEND_STALE, known),
+            (
+                &gone.possibly_stale,
+                keys::CLUSTER_STEP_RESEND_POSSIBLY_STALE,
+                Vec::new(),
+            ),
+        ];
+        let kinds = kinds.into_iter().filter(|(logs, ..)| !logs.is_empty());
+        let steps = kinds.map(|(logs, key, problems)| {
+            let logs = self.list(logs.iter().map(String::as_str));
+            let mut facts = facts! { ids = self.gone_ids(), logs = logs };
+            if let Some(time) = gone.stale_from_ms {
+                facts.extend(facts! { time = time });
+            }
+            step(self.sentence(key, facts), problems, [])
+        });
+        steps.collect()
+    }
+}
