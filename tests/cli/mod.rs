@@ -13,6 +13,8 @@ mod layouts;
 #[cfg(unix)]
 mod message_ids;
 mod nodes;
+#[cfg(unix)]
+mod output_files;
 mod packing;
 mod plan_script;
 #[cfg(target_os = "linux")]

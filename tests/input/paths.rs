@@ -384,17 +384,18 @@ fn output_to_a_dash_goes_to_standard_output() {
 }
 
 #[test]
-fn a_replaced_output_keeps_its_mode() {
+fn a_replaced_report_keeps_its_mode() {
     let store = small_rocketmq();
     prepare(
         above(&store),
-        "umask 022 && touch old && chmod 600 old && $S export store -o old && $S export store -o new",
+        "umask 022 && touch old.svg && chmod 640 old.svg && for it in old new; do $S report store -o $it.svg || test $? = 1; done",
     );
-    let [old, new] = ["old", "new"].map(|name| fs::metadata(above(&store).join(name)).unwrap());
+    let [old, new] =
+        ["old.svg", "new.svg"].map(|name| fs::metadata(above(&store).join(name)).unwrap());
     assert!(old.len() > 0 && old.len() == new.len());
     assert_eq!(
         [old, new].map(|file| file.permissions().mode() & 0o777),
-        [0o600, 0o644]
+        [0o640, 0o644]
     );
 }
 

@@ -5,7 +5,8 @@ use super::exit::exit_with_parent;
 use super::grammar::{COMMANDS, COMPLETIONS, CommandSpec, OPTIONS, STORE_OPTIONS};
 use super::guard_options::GuardOptions;
 use super::node_address::NodeOptions;
-use super::output_file::{NULL_DEVICE, OutputFile};
+use super::output_file::{OutputFile, OutputRules};
+use super::output_options::OutputOptions;
 use super::paths::{are_several_nodes, group_into_stores};
 use super::repair_mode::Mode;
 use super::settings_file::{has_settings_name, is_settings_file};
@@ -57,8 +58,10 @@ pub struct Args {
     pub exports_znodes: bool,
     /// `losses` and `export --lost`: select the messages that stay lost after a plan.
     pub is_after_repair: bool,
-    /// `export`: the filter as it was typed.
-    pub filter: String,
+    /// `export`: the filters as they were typed. A message must match one of them.
+    pub filters: Vec<String>,
+    /// `export`: the earlier exports whose messages are left out.
+    pub earlier_exports: Vec<PathBuf>,
     /// With `plan`: print a repair script.
     pub as_script: bool,
     /// With `plan --sh`, `repair` or `--after-repair`: the number of the plan, counted from 1.
@@ -81,6 +84,7 @@ pub struct Args {
     pub output: Option<PathBuf>,
     /// The file that receives the result instead of standard output.
     output_file: Option<OutputFile>,
+    pub output_rules: OutputRules,
     pub open: OpenArgs,
     pub guard: GuardOptions,
     pub language: Language,
@@ -380,6 +384,10 @@ impl<'a> GivenOptions<'a> {
         uses.map(|(_, value)| *value).collect()
     }
 
+    fn owned_values<T: From<&'a str>>(&self, name: &str) -> Vec<T> {
+        self.values(name).into_iter().map(T::from).collect()
+    }
+
     fn has(&self, name: &str) -> bool {
         self.value(name).is_some()
     }
@@ -422,7 +430,10 @@ fn build_args(
     }
     let (left, right) = parse_comparison_options(&given.0)?;
     note_ignored_options(spec, &given);
-    let repair_mode = Mode::parse(|name| given.value_for(spec, name))?;
+    let repair_mode = match spec.command {
+        Command::Repair => Mode::parse(|name| given.value(name))?,
+        _ => Mode::Print,
+    };
     let is_after_repair = parse_after_repair(spec, &given)?;
     let repairs_all_nodes = given.value_for(spec, flags::ALL_NODES).is_some();
     let mut all_paths = path_arguments(matches);
@@ -456,7 +467,13 @@ fn build_args(
     let finish = |builder: RecoveryOptionsBuilder| builder.finish(is_one_node.then_some(&paths));
     let right = comparison_target(spec.command, &other_stores, right.map(finish));
     let nodes = parse_nodes(paths_as_for, &given, &mut all_paths)?;
-    let (output, output_file) = parse_output(spec, &given, &all_paths)?;
+    let output = OutputOptions::parse(
+        spec.command,
+        given.value_for(spec, flags::OUTPUT),
+        |name| given.values(name),
+        &all_paths,
+        host.as_ref(),
+    )?;
     Ok(Args {
         command: spec.command,
         options: finish(left),
@@ -470,7 +487,8 @@ fn build_args(
         exports_znodes: given.has(flags::ZNODES),
         only_lost: given.has(flags::LOST),
         is_after_repair,
-        filter: given.value(flags::FILTER).unwrap_or_default().to_owned(),
+        filters: given.owned_values(flags::FILTER),
+        earlier_exports: given.owned_values(flags::EXCEPT),
         as_script: given.has(flags::SH),
         plan_number: given.parse(flags::PLAN, parse_plan_number)?,
         repair_mode,
@@ -483,8 +501,9 @@ fn build_args(
             .unwrap_or(startup_time::DEFAULT_DISK_SPEED),
         includes_state: given.has(flags::STATE),
         only_commands: given.has(flags::COMMANDS),
-        output,
-        output_file,
+        output: output.path,
+        output_file: output.file,
+        output_rules: output.rules,
         language: given
             .value(flags::LANGUAGE)
             .map_or(Language::English, values::parse_language),
@@ -536,25 +555,6 @@ fn path_arguments(matches: &ArgMatches) -> Vec<PathBuf> {
         .chain(others.into_iter().flatten())
         .cloned()
         .collect()
-}
-
-/// Returns the path that `-o` names, and the file that replaces standard output. `report` and
-/// `capsule` create their own files. For the other commands, `-` means standard output.
-fn parse_output(
-    spec: &CommandSpec,
-    options: &GivenOptions<'_>,
-    stores: &[PathBuf],
-) -> Result<(Option<PathBuf>, Option<OutputFile>), String> {
-    let creates_own_file = matches!(spec.command, Command::Report | Command::Capsule);
-    match options.value_for(spec, flags::OUTPUT) {
-        Some(path) if creates_own_file => Ok((Some(path.into()), None)),
-        None | Some("-" | "/dev/stdout") => Ok((None, None)),
-        Some(NULL_DEVICE) => Ok((Some(NULL_DEVICE.into()), Some(OutputFile::null_device()))),
-        Some(path) => {
-            let file = OutputFile::new_outside_stores(stores, path.as_ref())?;
-            Ok((Some(path.into()), Some(file)))
-        }
-    }
 }
 
 fn parse_open_args(options: &GivenOptions<'_>, paths: &[PathBuf]) -> Result<OpenArgs, String> {

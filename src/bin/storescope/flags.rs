@@ -16,6 +16,7 @@ pub const DELETE: &str = "delete";
 pub const DISK_USAGE: &str = "disk-usage";
 pub const DRY_RUN: &str = "dry-run";
 pub const EXCEL: &str = "excel";
+pub const EXCEPT: &str = "except";
 pub const FILTER: &str = "filter";
 pub const FORCE: &str = "force";
 pub const FULL: &str = "full";

@@ -123,8 +123,8 @@ a broker's log, or the arguments are wrong.",
         details: "\
 Examples:
   storescope plan /data/store
-  storescope plan /data/store --sh > plan.sh
-  storescope plan /data/store /other-node/store --sh > plan.sh
+  storescope plan /data/store --sh -o plan.sh
+  storescope plan /data/store /other-node/store --sh -o plan.sh
 
 With the store of another node, a plan copies the damaged ranges from it.
 
@@ -209,6 +209,7 @@ back.",
             flags::CSV,
             flags::EXCEL,
             flags::USER_MESSAGES,
+            flags::FORCE,
             flags::AFTER_REPAIR,
             flags::PLAN,
             flags::QUICK,
@@ -241,6 +242,8 @@ not be read, or the arguments are wrong.",
             flags::QUICK,
             flags::FULL,
             flags::FILTER,
+            flags::EXCEPT,
+            flags::FORCE,
             flags::JSON,
             flags::LANGUAGE,
             flags::OUTPUT,
@@ -371,6 +374,7 @@ the arguments are wrong.",
             flags::LANGUAGE,
             flags::NO_REDACT,
             flags::WORDS,
+            flags::FORCE,
             flags::QUICK,
             flags::FULL,
             flags::GONE,
@@ -391,7 +395,7 @@ The exit status is that of `recover`, or for several nodes that of `replicas`.",
         group: "Share",
         about: "Save the analysis in one small .zip or .html that opens like the store",
         paths: "PATH... -o FILE",
-        options: &[flags::OUTPUT, flags::NO_REDACT, flags::QUICK, flags::FULL],
+        options: &[flags::OUTPUT, flags::NO_REDACT, flags::FORCE, flags::QUICK, flags::FULL],
         details: "\
 Example:
   storescope capsule /data/store -o case.zip
@@ -416,7 +420,7 @@ Several nodes are named as for `replicas`.",
 ];
 
 /// Each option's name, the name of its value if it takes one, and its help.
-pub const OPTIONS: [(&str, Option<&str>, &str); 51] = [
+pub const OPTIONS: [(&str, Option<&str>, &str); 52] = [
     (flags::VERBOSE, None, "Also print every finding"),
     (flags::JSON, None, "Print JSON"),
     (
@@ -442,7 +446,12 @@ pub const OPTIONS: [(&str, Option<&str>, &str); 51] = [
     (
         flags::FILTER,
         Some("TEXT"),
-        "Only messages that match, such as 'topic:orders offset:100..200'",
+        "Only messages that match, such as 'topic:orders offset:100..200'; repeat it to add more",
+    ),
+    (
+        flags::EXCEPT,
+        Some("FILE"),
+        "Leave out the messages that this earlier export has; can be repeated",
     ),
     (
         flags::ZNODES,
@@ -493,7 +502,7 @@ pub const OPTIONS: [(&str, Option<&str>, &str); 51] = [
     (
         flags::FORCE,
         None,
-        "With --revert: restore the repaired files although other files have changed",
+        "With -o: replace a file that is not empty. With --revert: accept changed file times",
     ),
     (
         flags::ALL_NODES,

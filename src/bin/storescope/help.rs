@@ -14,12 +14,13 @@ const COMPLETIONS_ABOUT: &str = "Print a completion script for a shell";
 const GROUPS: [&str; 4] = ["Diagnose", "Repair", "Prevent", "Share"];
 
 /// `-h` leaves these options out, and `--help` has them.
-const RARE_OPTIONS: [&str; 21] = [
+const RARE_OPTIONS: [&str; 22] = [
     flags::STATE,
     flags::COMMANDS,
     flags::ZNODES,
     flags::EXCEL,
     flags::FORCE,
+    flags::EXCEPT,
     flags::REMOTE_PROGRAM,
     flags::TIMEOUT,
     flags::SPEED,

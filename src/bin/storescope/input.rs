@@ -85,7 +85,7 @@ pub fn invocation(args: &Args, opened: &OpenedStore) -> Invocation {
     if paths == [Invocation::PLACEHOLDER] {
         paths = store_placeholders(&opened.findings);
     }
-    Invocation {
+    undo_path::with_existing_outputs(Invocation {
         paths,
         other_stores: args.other_stores.iter().flatten().map(name).collect(),
         options: options.map(|[option, value]| (option, value)).collect(),
@@ -96,7 +96,8 @@ pub fn invocation(args: &Args, opened: &OpenedStore) -> Invocation {
         is_quick: args.is_quick,
         is_archived: opened.capsule.is_none() && args.paths.iter().all(|path| path.is_file()),
         undo_file: undo_path::for_store(args),
-    }
+        ..Invocation::default()
+    })
 }
 
 /// Returns true if the input has no store, but what `storescope summary` has written.

@@ -4,6 +4,8 @@
 //! The target may not be a symbolic link, nor be reachable from the store by any path. A folder of
 //! the store may link to another disk, and a file of the store may have a hard link elsewhere.
 
+use super::settings_file::{has_settings_name, is_settings_file};
+use super::store_writer::is_undo_file;
 use super::unfinished_file::UnfinishedFile;
 use std::fs;
 use std::io::{self, Write};
@@ -11,47 +13,81 @@ use std::path::{Path, PathBuf};
 use storescope::language::{Language, keys};
 use storescope::store::{StorePath, disk};
 use storescope::{facts, input};
+use tempfile::TempPath;
 
 pub const NULL_DEVICE: &str = "/dev/null";
 
-/// An output path that has been verified to be outside the store.
+/// What a command may replace, and who may read what it writes.
 #[derive(Clone)]
+pub struct OutputRules {
+    /// The files that the command reads besides its stores.
+    pub inputs: Vec<PathBuf>,
+    /// True if a file with content must stay, because it may be the only record of a loss.
+    pub keeps_content: bool,
+    /// True unless the output is redacted. Only its owner can then read it.
+    pub is_private: bool,
+    pub language: Language,
+}
+
+impl OutputRules {
+    /// Verifies that writing `path` changes no store, and replaces no file that must stay. Call
+    /// this before the work that produces the content.
+    pub fn admit(&self, stores: &[PathBuf], path: &Path) -> Result<OutputFile, String> {
+        let shown = path.display().to_string();
+        let refuse = |key| Err((self.language).plain(key, &facts! { path = shown.clone() }));
+        let replaced = match fs::symlink_metadata(path) {
+            Ok(there) if there.is_file() => Some(there),
+            Ok(_) => return refuse(keys::OUTPUT_NOT_A_FILE),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => None,
+            Err(error) => return Err(format!("{shown}: {error}")),
+        };
+        let has_content = replaced.as_ref().is_some_and(|file| file.len() > 0);
+        if replaced.is_some() && self.is_input(path) {
+            return refuse(keys::OUTPUT_IS_INPUT);
+        }
+        ensure_outside_stores(stores, path, self.language)?;
+        if has_content && is_undo_file(path) {
+            return refuse(keys::OUTPUT_IS_UNDO_FILE);
+        }
+        if has_content && is_only_settings(path) {
+            return refuse(keys::OUTPUT_IS_SETTINGS);
+        }
+        if has_content && self.keeps_content {
+            return refuse(keys::OUTPUT_EXISTS);
+        }
+        Ok(OutputFile {
+            path: path.to_owned(),
+            folder: folder_of(path).to_owned(),
+            replaced,
+            keeps_content: self.keeps_content,
+            is_private: self.is_private,
+        })
+    }
+
+    /// The files are compared by identity, so that no link or other spelling hides an input.
+    fn is_input(&self, path: &Path) -> bool {
+        let mut files = self.inputs.iter().filter(|input| input.is_file());
+        files.any(|input| disk::contains_path(input, path).unwrap_or(false))
+    }
+}
+
+/// An output path that [`OutputRules::admit`] has verified.
+#[derive(Clone, Default)]
 pub struct OutputFile {
     path: PathBuf,
     folder: PathBuf,
     /// The regular file that exists at the path and will be replaced.
     replaced: Option<fs::Metadata>,
+    keeps_content: bool,
+    is_private: bool,
 }
 
 impl OutputFile {
-    /// Verifies that writing `path` cannot change `stores` or any other store. Call this before the
-    /// work that produces the content.
-    pub fn new_outside_stores(stores: &[PathBuf], path: &Path) -> Result<Self, String> {
-        let shown = path.display();
-        let replaced = match fs::symlink_metadata(path) {
-            Ok(there) if there.is_file() => Some(there),
-            Ok(_) => {
-                return Err(format!(
-                    "{shown} is a link, a folder, a pipe or a device, and will not be replaced; choose another file"
-                ));
-            }
-            Err(error) if error.kind() == io::ErrorKind::NotFound => None,
-            Err(error) => return Err(format!("{shown}: {error}")),
-        };
-        ensure_outside_stores(stores, path, Language::English)?;
-        Ok(Self {
-            path: path.to_owned(),
-            folder: folder_of(path).to_owned(),
-            replaced,
-        })
-    }
-
     /// Returns the output that discards a command's printed result.
     pub fn null_device() -> Self {
         Self {
             path: NULL_DEVICE.into(),
-            folder: PathBuf::new(),
-            replaced: None,
+            ..Self::default()
         }
     }
 
@@ -59,30 +95,75 @@ impl OutputFile {
         self.path == Path::new(NULL_DEVICE)
     }
 
-    /// Writes the complete content atomically.
-    pub fn write(&self, bytes: &[u8]) -> Result<(), String> {
-        let write = || {
-            let mut file = self.create_temporary()?;
-            file.write_all(bytes)?;
-            self.persist(file)
-        };
-        write().map_err(|error| format!("{}: {error}", self.path.display()))
+    /// Writes files that belong together. None gets its name before all are complete, because it
+    /// would make the next run refuse.
+    pub fn write_all<'f>(
+        files: impl IntoIterator<Item = (&'f Self, &'f [u8])>,
+    ) -> Result<(), String> {
+        let mut finished = Vec::new();
+        for (file, bytes) in files {
+            let write = || {
+                let mut temporary = file.create_temporary()?;
+                temporary.write_all(bytes)?;
+                temporary.finish(&file.folder)
+            };
+            finished.push((file, write().map_err(|error| file.describe(&error))?));
+        }
+        (finished.into_iter())
+            .try_for_each(|(file, named)| file.rename(named).map_err(|error| file.describe(&error)))
     }
 
     /// Creates the temporary file. It is removed if it is dropped.
     pub fn create_temporary(&self) -> io::Result<UnfinishedFile> {
-        UnfinishedFile::create(&self.folder, self.replaced.as_ref())
+        if self.is_private {
+            UnfinishedFile::create_private(&self.folder)
+        } else {
+            UnfinishedFile::create(&self.folder, self.replaced.as_ref())
+        }
     }
 
     /// Syncs the temporary file and gives it the target path.
     pub fn persist(&self, file: UnfinishedFile) -> io::Result<()> {
-        let named = file.finish(&self.folder)?;
-        let renamed = match self.replaced {
-            Some(_) => named.persist(&self.path),
-            None => named.persist_noclobber(&self.path),
-        };
-        renamed.map_err(|error| error.error)
+        self.rename(file.finish(&self.folder)?)
     }
+
+    fn rename(&self, named: TempPath) -> io::Result<()> {
+        // Another run may have filled an empty file in the meantime.
+        let is_filled =
+            self.keeps_content && fs::metadata(&self.path).is_ok_and(|file| file.len() > 0);
+        let renamed = if self.replaced.is_some() && !is_filled {
+            named.persist(&self.path)
+        } else {
+            named.persist_noclobber(&self.path)
+        };
+        renamed.map_err(|error| error.error)?;
+        // The next step may destroy what the file records, so its name must survive a power
+        // failure. Some systems cannot open or sync a folder, and the file is complete anyway.
+        let _ = fs::File::open(&self.folder).and_then(|folder| folder.sync_all());
+        Ok(())
+    }
+
+    fn describe(&self, error: &io::Error) -> String {
+        format!("{}: {error}", self.path.display())
+    }
+}
+
+/// Like [`is_settings_file`], but false for a text that only quotes settings, as a repair script
+/// does.
+fn is_only_settings(path: &Path) -> bool {
+    let is_setting = |line: &str| {
+        let key = line.split_once(['=', ':']).map(|(key, _)| key.trim_end());
+        let key = key.map(|key| key.trim_start_matches("export "));
+        let is_key = |key: &str| !key.contains([' ', '"']);
+        line.is_empty() || line.starts_with(['#', '!']) || key.is_some_and(is_key)
+    };
+    let has_only_settings = |bytes: Vec<u8>| {
+        let text = String::from_utf8_lossy(&bytes).replace("\\\n", "");
+        text.lines().map(str::trim).all(is_setting)
+    };
+    has_settings_name(path)
+        || path.ends_with("meta.properties")
+        || is_settings_file(path) && fs::read(path).is_ok_and(has_only_settings)
 }
 
 /// Returns the folder that holds `path`, which is `.` for a single name.

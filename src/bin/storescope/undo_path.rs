@@ -1,9 +1,12 @@
-//! Chooses the undo file or folder for a printed `repair` command, so that it runs as printed.
+//! Chooses the files that the printed commands write, so that they run as printed.
 
 use crate::args::Args;
+use crate::exported_set::is_export;
 use crate::output_file::ensure_outside_stores;
+use std::fs;
 use std::path::{Path, PathBuf};
 use storescope::language::numbers;
+use storescope::view_model::summary::Invocation;
 
 /// The search for a folder outside the store ends this many levels above the current one.
 const MAX_LEVELS: usize = 16;
@@ -30,6 +33,35 @@ pub fn for_nodes(args: &Args) -> String {
         }
         None => unused(args, &args.nodes.local_paths(), folder, ""),
     }
+}
+
+/// Tells `invocation` which lists and exports exist where its commands write theirs.
+pub fn with_existing_outputs(mut invocation: Invocation) -> Invocation {
+    let folder = Path::new(".").join(invocation.output_folder());
+    // In a folder that cannot be listed, the command itself refuses to replace a file.
+    let entries = fs::read_dir(folder).into_iter().flatten().flatten();
+    let outputs = entries.filter(|entry| {
+        let path = entry.path();
+        let extension = path.extension().unwrap_or_default();
+        (extension == "jsonl" || extension == "csv")
+            && entry.metadata().is_ok_and(|file| file.len() > 0)
+    });
+    let names = outputs.filter_map(|entry| entry.file_name().into_string().ok());
+    invocation.existing_outputs = names.collect();
+    invocation.existing_outputs.sort();
+    let sent = (invocation.existing_outputs.iter()).filter(|name| is_name_of_sent_export(name));
+    let paths = sent.map(|name| format!("{}{name}", invocation.output_folder()));
+    invocation.earlier_exports = paths.filter(|path| is_export(path.as_ref())).collect();
+    invocation
+}
+
+/// Returns true for a name such as `lost-2.jsonl`, which a step gives to a file that is sent in
+/// full.
+fn is_name_of_sent_export(name: &str) -> bool {
+    const STEMS: [&str; 6] = ["lost", "timed", "stray", "aborted", "fork", "records"];
+    let is_number = |letter: char| letter == '-' || letter.is_ascii_digit();
+    let stem = name.strip_suffix(".jsonl");
+    stem.is_some_and(|stem| STEMS.contains(&stem.trim_end_matches(is_number)))
 }
 
 fn unused(args: &Args, stores: &[PathBuf], stem: &str, extension: &str) -> String {

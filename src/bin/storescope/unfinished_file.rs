@@ -12,7 +12,7 @@ use tempfile::TempPath;
 /// The permissions of a new file before the umask applies. Reports are meant to be shared.
 #[cfg(unix)]
 const USUAL_MODE: u32 = 0o666;
-/// The permissions of a file until it has those of the file that it replaces.
+/// The permissions of a private file, and of any file until it has those of the one it replaces.
 #[cfg(unix)]
 const PRIVATE_MODE: u32 = 0o600;
 
@@ -26,20 +26,25 @@ impl UnfinishedFile {
     /// Creates a file in `folder`. It gets the permissions of the `replaced` file, as it would with
     /// the shell's `>`.
     pub fn create(folder: &Path, replaced: Option<&Metadata>) -> io::Result<Self> {
-        let created = match unnamed::create(folder, replaced.is_some()) {
-            Some(file) => Self { file, name: None },
-            None => {
-                let (file, name) = hidden_file(replaced.is_some())
-                    .tempfile_in(folder)?
-                    .into_parts();
-                let name = Some(name);
-                Self { file, name }
-            }
-        };
+        let created = Self::open(folder, replaced.is_some())?;
         if let Some(replaced) = replaced {
             copy_permissions(&created.file, replaced)?;
         }
         Ok(created)
+    }
+
+    /// Creates a file in `folder` that only this user can read.
+    pub fn create_private(folder: &Path) -> io::Result<Self> {
+        Self::open(folder, true)
+    }
+
+    fn open(folder: &Path, is_private: bool) -> io::Result<Self> {
+        if let Some(file) = unnamed::create(folder, is_private) {
+            return Ok(Self { file, name: None });
+        }
+        let (file, name) = hidden_file(is_private).tempfile_in(folder)?.into_parts();
+        let name = Some(name);
+        Ok(Self { file, name })
     }
 
     pub fn handle(&self) -> &File {

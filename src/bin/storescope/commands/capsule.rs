@@ -6,12 +6,12 @@ use crate::args::Args;
 use crate::clock::now_ms;
 use crate::exit::{fail, usage_error};
 use crate::input::report_unreadable;
-use crate::output_file::{OutputFile, written_note};
+use crate::output_file::{OutputFile, OutputRules, written_note};
 use crate::progress::with_read_progress;
 use crate::terminal::queue_note;
 use std::ffi::OsStr;
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use storescope::Analysis;
 use storescope::analysis::{displaced_names_path, names_file_path};
@@ -79,8 +79,11 @@ pub fn pack_and_write(
     page: Option<&str>,
 ) -> Result<u8, String> {
     // The paths are validated first, because the analysis can be slow.
-    let capsule_file = OutputFile::new_outside_stores(&args.paths, output)?;
-    let names_file = OutputFile::new_outside_stores(&args.paths, &names_file_path(output))?;
+    let rules = OutputRules {
+        is_private: args.unredacted,
+        ..args.output_rules.clone()
+    };
+    let files = CapsuleFiles::admit(&rules, &args.paths, output)?;
     let now = now_ms().ok_or("the system clock is set to a time before 1970")?;
     super::quick::show_for_store(args, &analysis);
     let (capsule, outcome) = with_read_progress(|progress| {
@@ -92,50 +95,80 @@ pub fn pack_and_write(
         return Err("cannot write a capsule, because the store could not be analysed".to_owned());
     }
     let status = analysis.with_diagnosis(&outcome, |diagnosed| diagnosed.diagnosis.status());
-    let mut names_files = vec![names_file];
     if !capsule.table.is_empty() {
         keep_names_of_sibling(args, output)?;
-        let own = displaced_names_path(output);
-        if own.exists() {
-            names_files.push(OutputFile::new_outside_stores(&args.paths, &own)?);
-        }
     }
-    write_capsule(&capsule, page, &capsule_file, &names_files)?;
+    files.write(&capsule, page)?;
     Ok(status.code())
 }
 
-/// `case.zip` and `case.html` have the same names file. Before it is replaced for one of them, the
-/// other gets a copy of its own.
-fn keep_names_of_sibling(args: &Args, output: &Path) -> Result<(), String> {
+/// Returns `case.html` for `case.zip`, and the reverse. The two have the same names file.
+fn sibling_of(output: &Path) -> PathBuf {
     let is_zip = output.extension() == Some(OsStr::new("zip"));
-    let sibling = output.with_extension(if is_zip { "html" } else { "zip" });
+    output.with_extension(if is_zip { "html" } else { "zip" })
+}
+
+fn rules_for_names(rules: &OutputRules) -> OutputRules {
+    OutputRules {
+        is_private: true,
+        ..rules.clone()
+    }
+}
+
+/// Before the shared names file is replaced for one capsule, the other gets a copy of its own.
+fn keep_names_of_sibling(args: &Args, output: &Path) -> Result<(), String> {
+    let sibling = sibling_of(output);
     let (shared, own) = (names_file_path(&sibling), displaced_names_path(&sibling));
     if !sibling.is_file() || !shared.is_file() || own.exists() {
         return Ok(());
     }
     let names = fs::read(&shared).map_err(|error| format!("{}: {error}", shared.display()))?;
-    OutputFile::new_outside_stores(&args.paths, &own)?.write(&names)?;
+    let file = rules_for_names(&args.output_rules).admit(&args.paths, &own)?;
+    OutputFile::write_all([(&file, names.as_slice())])?;
     let facts =
         facts! { capsule = sibling.display().to_string(), path = own.display().to_string() };
     queue_note(&args.language.plain(keys::SCREEN_NAMES_MOVED, &facts));
     Ok(())
 }
 
-/// Writes the capsule, embedded in `page` if there is one, and the real names if any were replaced.
-fn write_capsule(
-    capsule: &PackedCapsule,
-    page: Option<&str>,
-    capsule_file: &OutputFile,
-    names_files: &[OutputFile],
-) -> Result<(), String> {
-    let mut bytes = Vec::new();
-    match page {
-        Some(page) => capsule.write_page(page, &mut bytes)?,
-        None => capsule.write(&mut bytes)?,
+/// The capsule's file, and those for the real names behind its aliases.
+pub struct CapsuleFiles {
+    capsule: OutputFile,
+    names: Vec<OutputFile>,
+}
+
+impl CapsuleFiles {
+    pub fn admit(rules: &OutputRules, stores: &[PathBuf], output: &Path) -> Result<Self, String> {
+        let capsule = rules.admit(stores, output)?;
+        let mut names = Vec::new();
+        let is_redacted = !rules.is_private;
+        if is_redacted {
+            let mut rules = rules_for_names(rules);
+            let (shared, own) = (names_file_path(output), displaced_names_path(output));
+            if own.exists() {
+                names.push(rules.admit(stores, &own)?);
+            }
+            // The names of the sibling are copied before this file is replaced.
+            if sibling_of(output).is_file() {
+                rules.keeps_content = false;
+                rules.inputs.clear();
+            }
+            names.push(rules.admit(stores, &shared)?);
+        }
+        Ok(Self { capsule, names })
     }
-    capsule_file.write(&bytes)?;
-    for file in names_files.iter().filter(|_| !capsule.table.is_empty()) {
-        file.write(capsule.table_as_json().as_bytes())?;
+
+    /// Writes the capsule, embedded in `page` if there is one, and the real names if any were
+    /// replaced.
+    fn write(&self, capsule: &PackedCapsule, page: Option<&str>) -> Result<(), String> {
+        let mut bytes = Vec::new();
+        match page {
+            Some(page) => capsule.write_page(page, &mut bytes)?,
+            None => capsule.write(&mut bytes)?,
+        }
+        let table = capsule.table_as_json();
+        let names = self.names.iter().filter(|_| !capsule.table.is_empty());
+        let names = names.map(|file| (file, table.as_bytes()));
+        OutputFile::write_all(names.chain([(&self.capsule, bytes.as_slice())]))
     }
-    Ok(())
 }

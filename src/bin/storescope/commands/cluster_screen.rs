@@ -48,7 +48,7 @@ pub fn invocation<'n>(args: &Args, names: impl Iterator<Item = &'n str>) -> Invo
         })
         .collect();
     let options = args.store_options.as_chunks().0.iter().cloned();
-    Invocation {
+    undo_path::with_existing_outputs(Invocation {
         is_archived: paths.iter().any(|path| path == NODE_PLACEHOLDER),
         paths,
         options: options
@@ -59,7 +59,7 @@ pub fn invocation<'n>(args: &Args, names: impl Iterator<Item = &'n str>) -> Invo
         is_quick: args.is_quick,
         undo_file: undo_path::for_nodes(args),
         ..Invocation::default()
-    }
+    })
 }
 
 impl<'s> ClusterScreen<'s> {

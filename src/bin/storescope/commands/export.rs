@@ -2,41 +2,42 @@
 
 use crate::args::Args;
 use crate::exit::{EXIT_NO_STARTUP, EXIT_OK, attention_status, fail, usage_error};
-use crate::progress::with_streaming_progress;
+use crate::exported_set::{ExportedLine, ExportedSet};
+use crate::progress::{with_read_progress, with_streaming_progress};
 use crate::terminal::queue_note;
 use std::process::ExitCode;
 use storescope::Analysis;
-use storescope::broker::salvage::ExportSelection;
+use storescope::broker::salvage::{ExportSelection, ExportSummary};
 use storescope::facts;
 use storescope::language::keys;
 use storescope::model::Outcome;
+use storescope::model::result::advice::AdvisedAction;
+use storescope::types::SimulationError;
 use storescope::view_model::browse::message_filter;
 use storescope::view_model::results::export;
 
 /// Prints the selected messages. The status is 1 if some of them could not be exported, and 2 if
 /// `--lost` was given for a store that the broker cannot load.
 pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
-    let field_names = message_filter::fields_for_broker(outcome);
-    let parsed = message_filter::parse(&args.filter, field_names);
-    if let Some(word) = parsed.unknown.first() {
-        return usage_error(&format!(
-            "--filter does not understand {word}; a word is TEXT or NAME:VALUE, with one of {}",
-            field_names.join(", ")
-        ));
-    }
-    if !parsed.searched_as_text.is_empty() {
-        let facts = facts! { words = parsed.searched_as_text.join(", ") };
-        queue_note(&args.language.plain(keys::MESSAGES_NOT_A_FIELD, &facts));
-    }
-    let selection = ExportSelection {
-        only_lost: args.only_lost,
-        filter: parsed.filter,
+    let selections = match selections(args, outcome) {
+        Ok(selections) => selections,
+        Err(error) => return usage_error(&error),
     };
+    let mut seen = ExportedSet::default();
+    let mut earlier = args.earlier_exports.iter();
+    if let Err(error) = earlier.try_for_each(|path| seen.read(path, args.language)) {
+        return fail(&error);
+    }
     let mut output = args.result_writer(EXIT_OK);
-    let result = with_streaming_progress(args, |progress| {
-        analysis.export(&selection, &mut |line| output.write_line(line), progress)
-    });
-    let summary = match result {
+    let ignores_repair = args.only_lost && !args.is_after_repair;
+    let mut written = ExportedSet::default();
+    let write = &mut |line: &str| {
+        output.write_line(line);
+        if ignores_repair && let Some(message) = ExportedLine::parse(line) {
+            written.insert(&message);
+        }
+    };
+    let summary = match export_each_once(args, analysis, &selections, seen, write) {
         Ok(summary) => summary,
         Err(error) => {
             // Dropping the writer deletes the incomplete output file.
@@ -51,12 +52,120 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
         queue_note(args.language.text(keys::EXPORTED_NO_STARTUP));
         return output.finish(EXIT_NO_STARTUP);
     }
-    output.finish(attention_status(!summary.is_complete()))
+    // The file is completed first, because the search for a repair takes time, and can fail.
+    let status = output.finish(attention_status(!summary.is_complete()));
+    if ignores_repair && summary.exported > 0 {
+        note_saved_by_repair(args, analysis, written, summary.exported);
+    }
+    status
+}
+
+/// Returns one selection for each filter, or a single one without a filter.
+fn selections(args: &Args, outcome: &Outcome) -> Result<Vec<ExportSelection>, String> {
+    let field_names = message_filter::fields_for_broker(outcome);
+    let filters = args.filters.iter().map(String::as_str);
+    let filters = filters.chain(args.filters.is_empty().then_some(""));
+    let selections = filters.map(|filter| {
+        let parsed = message_filter::parse(filter, field_names);
+        if let Some(word) = parsed.unknown.first() {
+            return Err(format!(
+                "--filter does not understand {word}; a word is TEXT or NAME:VALUE, with one of {}",
+                field_names.join(", ")
+            ));
+        }
+        if !parsed.searched_as_text.is_empty() {
+            let facts = facts! { words = parsed.searched_as_text.join(", ") };
+            queue_note(&args.language.plain(keys::MESSAGES_NOT_A_FIELD, &facts));
+        }
+        Ok(ExportSelection {
+            only_lost: args.only_lost,
+            filter: parsed.filter,
+        })
+    });
+    selections.collect()
+}
+
+/// Exports the messages of all `selections`, apart from those that were `seen` before.
+fn export_each_once(
+    args: &Args,
+    analysis: &Analysis,
+    selections: &[ExportSelection],
+    mut seen: ExportedSet,
+    write: &mut dyn FnMut(&str),
+) -> Result<ExportSummary, SimulationError> {
+    let may_repeat = selections.len() > 1 || !args.earlier_exports.is_empty();
+    let (mut total, mut repeated) = (ExportSummary::default(), ExportSummary::default());
+    for selection in selections {
+        let write_if_new = &mut |line: &str| {
+            let message = may_repeat.then(|| ExportedLine::parse(line)).flatten();
+            let Some(message) = message.filter(|message| !seen.insert(message)) else {
+                return write(line);
+            };
+            repeated.exported += 1;
+            repeated.undecided += u64::from(message.transaction.is_some());
+            repeated.still_compressed += u64::from(message.compressed);
+        };
+        let part = with_streaming_progress(args, |progress| {
+            analysis.export(selection, write_if_new, progress)
+        })?;
+        total.exported += part.exported;
+        total.undecided += part.undecided;
+        total.still_compressed += part.still_compressed;
+        total.refetched += part.refetched;
+        total.undecoded += part.undecoded;
+        total.rescued += part.rescued;
+        // No filter applies to damage, so each pass counts the same again.
+        total.destroyed = total.destroyed.max(part.destroyed);
+        total.damaged_ranges = total.damaged_ranges.max(part.damaged_ranges);
+    }
+    total.exported = total.exported.saturating_sub(repeated.exported);
+    total.undecided = total.undecided.saturating_sub(repeated.undecided);
+    total.still_compressed = (total.still_compressed).saturating_sub(repeated.still_compressed);
+    Ok(total)
+}
+
+/// Says how many of the `exported` messages would arrive twice after the advised repair.
+fn note_saved_by_repair(args: &Args, analysis: &Analysis, written: ExportedSet, exported: u64) {
+    let (key, facts) = match count_still_lost(analysis, written) {
+        Ok(None) => return,
+        Ok(Some(lost)) if lost >= exported => (keys::EXPORTED_REPAIR_SAVES_NONE, facts! {}),
+        Ok(Some(lost)) => (keys::EXPORTED_REPAIR_SAVES, facts! { n = exported - lost }),
+        Err(why) => (
+            keys::EXPORTED_REPAIR_UNKNOWN,
+            facts! { why = why.to_string() },
+        ),
+    };
+    queue_note(&args.language.plain(key, &facts));
+}
+
+/// Counts the `written` messages that stay lost after the repair, if one is advised.
+fn count_still_lost(
+    analysis: &Analysis,
+    mut written: ExportedSet,
+) -> Result<Option<u64>, SimulationError> {
+    with_read_progress(|progress| {
+        let diagnosis = analysis.diagnosis(progress)?;
+        let has_repair = diagnosis.steps().iter().any(|step| step.repair().is_some());
+        if !has_repair && diagnosis.action() != AdvisedAction::Repair {
+            return Ok(None);
+        }
+        let selection = ExportSelection {
+            only_lost: true,
+            ..ExportSelection::default()
+        };
+        let mut count = 0;
+        let add = &mut |line: &str| {
+            let is_written = ExportedLine::parse(line).is_some_and(|it| written.remove(&it));
+            count += u64::from(is_written);
+        };
+        (analysis.after_repair(progress)?).export(&selection, add, progress)?;
+        Ok(Some(count))
+    })
 }
 
 /// Prints the script that writes the topics back into an empty ZooKeeper.
 pub fn print_znodes(args: &Args, analysis: Analysis) -> ExitCode {
-    if args.only_lost || !args.filter.is_empty() {
+    if args.only_lost || !args.filters.is_empty() {
         return usage_error("--znodes covers every topic, so it takes neither --lost nor --filter");
     }
     match analysis.znode_script() {

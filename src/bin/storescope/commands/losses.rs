@@ -25,7 +25,10 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
     }
     let format = export_format(args);
     let mut output = args.result_writer(EXIT_OK);
-    write_header(&mut output, args, outcome, format);
+    // Without a startup there are no rows, and a file with only a header would block the next run.
+    if outcome.end.is_loaded() || args.output.is_none() {
+        write_header(&mut output, args, outcome, format);
+    }
     let text_line = losses::line_formatter(args.language);
     // The analysis reports consecutive losses as one run, but each message gets its own line.
     let mut write_run = |run: Loss| {

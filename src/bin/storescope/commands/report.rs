@@ -9,7 +9,7 @@ use crate::output_file::{OutputFile, written_note};
 use crate::paths::is_stream;
 use crate::progress::with_read_progress;
 use crate::terminal::{EXIT_FAILED, print_error, queue_note, withdraw_note};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use storescope::Analysis;
 use storescope::advice::Status;
@@ -128,9 +128,8 @@ impl ReportFiles {
             [] => args.paths.clone(),
             _ => args.nodes.local_paths(),
         };
-        let open = |path: &Path| OutputFile::new_outside_stores(&stores, path);
-        // The extension is appended, so that no other report's file is overwritten.
-        let svg_path = (format == Format::Markdown).then(|| output.with_added_extension("svg"));
+        let open = |path: &Path| args.output_rules.admit(&stores, path);
+        let svg_path = picture_path(output);
         let paths = [output].into_iter().chain(svg_path.as_deref());
         Ok(Self {
             confirmation: written_note(paths, args.language),
@@ -158,16 +157,25 @@ impl ReportFiles {
             format: Format::Svg,
             ..self.options.clone()
         };
-        let mut picture = self.picture.iter();
-        let written = picture
-            .try_for_each(|file| file.write(render(subject.clone(), &as_picture).as_bytes()))
-            .and_then(|()| self.report.write(render(subject, &self.options).as_bytes()));
-        if let Err(error) = written {
+        let picture = self.picture.iter();
+        let mut files: Vec<_> = picture
+            .map(|file| (file, render(subject.clone(), &as_picture)))
+            .collect();
+        files.push((&self.report, render(subject, &self.options)));
+        let contents = files.iter().map(|(file, text)| (*file, text.as_bytes()));
+        if let Err(error) = OutputFile::write_all(contents) {
             return fail(&error);
         }
         queue_note(&self.confirmation);
         ExitCode::from(status)
     }
+}
+
+/// Returns the file for the picture of a Markdown report. The extension is appended, so that it is
+/// not the name of another report.
+pub fn picture_path(report: &Path) -> Option<PathBuf> {
+    let format = Format::from_file_name(&report.to_string_lossy());
+    (format == Some(Format::Markdown)).then(|| report.with_added_extension("svg"))
 }
 
 /// Returns the Markdown link target of a report's picture. The angle brackets allow spaces in the

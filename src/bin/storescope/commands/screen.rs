@@ -133,7 +133,7 @@ impl SummaryScreen<'_> {
         if needs_file {
             // This comes first, because a repair or a startup changes what `recover` finds.
             let text = language.sentence(keys::SCREEN_SAVE_COMMANDS, &facts! {});
-            let save = (self.invocation).command("recover", &["--commands", &format!("> {FILE}")]);
+            let save = (self.invocation).command("recover", &["--commands", &format!("-o {FILE}")]);
             steps.insert(0, step(text, Vec::new(), [save]));
         }
         steps

@@ -25,6 +25,8 @@ pub enum Operation<'a> {
     /// reflinks.
     CloneFrom(&'a Path),
     CreateFolder,
+    /// Creates a folder that only this user can open.
+    CreatePrivateFolder,
     /// Creates a symbolic link to this target.
     CreateLink(&'a Path),
     Write(u64, &'a [u8]),
@@ -101,6 +103,7 @@ impl Disk for HostDisk {
                 let place = self.entry(path)?;
                 place.folder.create_dir(place.path)
             }
+            Operation::CreatePrivateFolder => create_private_folder(&self.entry(path)?),
             Operation::CreateLink(target) => host::create_link(&self.entry(path)?, target),
             Operation::Write(offset, bytes) => write_at(self.writable(path)?, offset, bytes),
             Operation::RewriteLocked(file, bytes) => {
@@ -233,6 +236,14 @@ fn create_private_file(place: &Place) -> io::Result<()> {
     cap_std::fs::OpenOptionsExt::mode(&mut options, 0o600);
     options.write(true).create_new(true);
     place.folder.open_with(&place.path, &options).map(drop)
+}
+
+fn create_private_folder(place: &Place) -> io::Result<()> {
+    #[cfg_attr(not(unix), expect(unused_mut, reason = "only Unix has modes"))]
+    let mut builder = cap_std::fs::DirBuilder::new();
+    #[cfg(unix)]
+    cap_std::fs::DirBuilderExt::mode(&mut builder, 0o700);
+    place.folder.create_dir_with(&place.path, &builder)
 }
 
 fn create_file_for(place: &Place, attributes: Attributes, content: &[u8]) -> io::Result<()> {

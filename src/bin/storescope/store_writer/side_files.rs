@@ -6,12 +6,17 @@ use crate::output_file::folder_of;
 use std::path::Path;
 use storescope::store::spliced::FileSlice;
 
-/// Creates a folder and those above it. Another node on this host may do the same at once.
+/// Creates a folder that only this user can open, and ordinary ones above it.
 pub fn create_folder(disk: &mut dyn Disk, folder: &Path) -> Result<()> {
+    create_with_parents(disk, folder, Operation::CreatePrivateFolder)
+}
+
+/// Another node on this host may create the same folders at once.
+fn create_with_parents(disk: &mut dyn Disk, folder: &Path, create: Operation<'_>) -> Result<()> {
     if !folder.is_dir() {
-        create_folder(disk, folder_of(folder))?;
+        create_with_parents(disk, folder_of(folder), Operation::CreateFolder)?;
         disk.admit_as(folder, folder);
-        let created = disk.run(folder, Operation::CreateFolder);
+        let created = disk.run(folder, create);
         if !folder.is_dir() {
             created?;
         }
