@@ -13,7 +13,6 @@ use crate::model::result::damage::DamageKind;
 use crate::model::result::plan::{FROM_BACKUP, Plan};
 use crate::model::result::problem::{Problem, Remedy};
 use crate::model::{Facts, Finding, Scope, Severity, ids};
-use std::slice;
 
 /// One thing to do.
 pub struct AdvisedStep {
@@ -69,6 +68,18 @@ impl AdvisedStep {
 
     pub(crate) fn lists_losses(&self) -> bool {
         matches!(&self.kind, StepKind::Apply(remedies) if remedies.contains(&Remedy::ListLosses))
+    }
+
+    /// Returns true if the step exports what an earlier startup has truncated.
+    pub(crate) fn exports_from_copy(&self) -> bool {
+        matches!(&self.kind, StepKind::Apply(remedies) if remedies.contains(&Remedy::Export))
+    }
+
+    /// Returns true if the step exports every intact message that is lost by then.
+    pub(crate) fn exports_losses(&self) -> bool {
+        self.exports_from_copy()
+            || matches!(self.kind, StepKind::ExportIntact(_))
+            || self.is_for(FindingRole::ExportsMessages)
     }
 
     pub(crate) fn unblocks_startup(&self) -> bool {
@@ -295,11 +306,20 @@ impl Grounds<'_> {
         let is_exported = !procedure.steps.is_empty();
         let saves =
             own.iter().any(|step| step.repair().is_some()) && self.avoided(Harm::LostMessages) > 0;
-        let resend = (is_exported && !saves).then(|| follow_up(&procedure.steps, StepKind::Resend));
+        let resends = own.iter().any(|step| matches!(step.kind, StepKind::Resend));
+        let is_sent = is_exported && !saves;
+        let resend = (is_sent && !resends).then(|| follow_up(&procedure.steps, StepKind::Resend));
         if is_exported && saves {
             (procedure.questions).push(self.question(Assumption::StaysStopped));
         }
         procedure.steps.extend(own.into_iter().chain(resend));
+        // An export before the repair lacks what only a startup after it shows to be lost.
+        let mut later = procedure.steps.iter().filter(|step| step.exports_losses());
+        let is_complete = self.outcome.end.is_loaded()
+            && later.all(|step| step.findings().all(|finding| !finding.is_after_repair()));
+        if is_sent && is_complete {
+            merge_exports(&mut procedure.steps);
+        }
         procedure
     }
 
@@ -323,7 +343,6 @@ impl Grounds<'_> {
         let intact = self.intact_messages_that_stay_lost();
         let export = (intact > 0 && !lists.is_empty() && self.exportable_messages().is_none())
             .then(|| follow_up(&lists, StepKind::ExportIntact(intact)));
-        let mut resend = (export.as_ref()).map(|_| follow_up(&lists, StepKind::Resend));
         // Producers have nothing to send if the export has every lost message.
         let is_exported = export.is_some() && self.are_all_losses_intact();
         let rewrite = self.rewrite_of_compacted_logs();
@@ -332,16 +351,12 @@ impl Grounds<'_> {
         steps.extend(export.into_iter().chain(repairs));
         steps.extend(self.steps_in(Phase::Settings));
         let mut precautions = self.steps_in(Phase::Precaution);
-        match resend {
-            // The one export has the timed messages that were passed too.
-            Some(_) => precautions.retain(|step| !step.is_for(FindingRole::MissesDeliveredCopy)),
-            None => {
-                let mut exports = precautions.iter();
-                let export = exports.find(|step| step.is_for(FindingRole::ExportsMessages));
-                resend = export.map(|step| follow_up(slice::from_ref(step), StepKind::Resend));
-            }
-        }
+        // The export of the losses comes first, so that the others can leave its messages out.
+        steps.extend(precautions.extract_if(.., |step| step.exports_losses()));
         steps.extend(precautions);
+        merge_exports(&mut steps);
+        let export = steps.iter().find(|step| step.exports_losses());
+        let resend = export.map(|step| follow_up([step], StepKind::Resend));
         steps.extend(self.choice_of_first_offsets());
         let expiring = self.remedies_by_kind(Phase::Downtime).concat();
         steps.extend((!expiring.is_empty()).then(|| self.step(expiring, StepKind::KeepExpired)));
@@ -576,6 +591,20 @@ fn around_startup(
     later.splice(at..at, resend);
     before.extend(later);
     before
+}
+
+/// Keeps only the first export of the lost messages, because the others would repeat it.
+fn merge_exports(steps: &mut Vec<AdvisedStep>) {
+    let Some(first) = steps.iter().position(AdvisedStep::exports_losses) else {
+        return;
+    };
+    let later = steps.extract_if(first.saturating_add(1).., |step| step.exports_losses());
+    let problems: Vec<_> = later.flat_map(|step| step.problems).collect();
+    if let Some(export) = steps.get_mut(first) {
+        export.problems.extend(problems);
+        export.problems.sort_unstable();
+        export.problems.dedup();
+    }
 }
 
 fn has_role(remedies: &[Remedy], role: FindingRole) -> bool {

@@ -70,10 +70,10 @@ impl ClusterWords<'_> {
         }));
         if problem.cause == ClusterCause::LostQuorum(QuorumObstacle::NoCopy) {
             let exports = self.exports_of_all_records().into_iter();
-            steps.extend(exports.map(|(node, commands)| {
+            steps.extend(exports.map(|(node, command)| {
                 let facts = facts! { node = Fact::path(self.name(node)) };
                 let text = self.sentence(keys::CLUSTER_STEP_EXPORT_NODE, facts);
-                step(text, vec![index], commands)
+                step(text, vec![index], [command])
             }));
         }
         steps
@@ -86,9 +86,9 @@ impl ClusterWords<'_> {
         invocation.command("replicas", &[])
     }
 
-    /// Returns the commands for each node that together export every record once. A partition comes
+    /// Returns a command for each node. Together they export every record once. A partition comes
     /// from its best copy, and what that lacks from the others.
-    fn exports_of_all_records(&self) -> SortedMap<usize, Vec<ShellCommand>> {
+    fn exports_of_all_records(&self) -> SortedMap<usize, ShellCommand> {
         let logs = self.diagnosis.comparison.logs.iter();
         let logs = logs.filter(|log| !log.metadata && !log.repair.is_internal);
         let mut filters: SortedMap<usize, Vec<String>> = SortedMap::new();
@@ -105,15 +105,11 @@ impl ClusterWords<'_> {
             filters.entry(log.leader).or_default().push(all);
         }
         let commands = filters.into_iter().map(|(node, filters)| {
-            let commands = filters.iter().enumerate().map(|(index, filter)| {
-                let redirection = if index == 0 { ">" } else { ">>" };
-                let arguments = [
-                    format!("--filter {}", shell_word(filter)),
-                    format!("{redirection} records-{}.jsonl", node.saturating_add(1)),
-                ];
-                self.command_on_node(node, "export", &arguments)
-            });
-            (node, commands.collect())
+            let filters = filters.iter();
+            let options = filters.map(|filter| format!("--filter {}", shell_word(filter)));
+            let output = format!("-o records-{}.jsonl", node.saturating_add(1));
+            let arguments: Vec<_> = options.chain([output]).collect();
+            (node, self.command_on_node(node, "export", &arguments))
         });
         commands.collect()
     }
@@ -155,17 +151,23 @@ impl ClusterWords<'_> {
             });
             *node != other && copy.end > Some(from) && !is_like_newest
         });
+        // Several nodes can have the same fork.
+        let mut earlier_files = Vec::new();
         let exports = losers.filter_map(|(node, copy)| {
             let arguments = [
                 format!("--filter at:{from}..{}", copy.end?.saturating_sub(1)),
                 format!("-o fork-{}.jsonl", node.saturating_add(1)),
             ];
-            let command = self.command_on_node(node, "export", &arguments);
+            let mut command = self.command_on_node(node, "export", &arguments);
             let facts = facts! { node = Fact::path(self.name(node)), offset = from };
-            Some((
-                self.sentence(keys::CLUSTER_STEP_EXPORT_FORK, facts),
-                command,
-            ))
+            let mut text = self.sentence(keys::CLUSTER_STEP_EXPORT_FORK, facts);
+            if !earlier_files.is_empty() {
+                let facts = facts! { files = earlier_files.join(", ") };
+                text = text.then(self.sentence(keys::FIX_EXPORT_REST, facts));
+                command.leave_out(&earlier_files);
+            }
+            earlier_files.extend(command.exported_file().map(str::to_owned));
+            Some((text, command))
         });
         exports.collect()
     }
