@@ -209,6 +209,11 @@ pub(super) fn report_out_of_range_commits(
             _ => continue,
         };
         let mut facts = row.next.why.facts.clone();
+        // The step sets the offset to `end`, which must not be after a record that is unread.
+        let resume = facts.remove("resume");
+        if let Some(reached) = resume.and_then(|resume| facts.insert("end".into(), resume)) {
+            facts.insert("reached".into(), reached);
+        }
         facts.insert("group".into(), Fact::group(row.group.as_str()));
         facts.insert(
             "queue".into(),

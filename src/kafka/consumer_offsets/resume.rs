@@ -16,10 +16,51 @@ use crate::kafka::analysis::consumer::{
 use crate::kafka::startup::StartupContext;
 use crate::model::Facts;
 use crate::store::ReadError;
+use std::iter::once;
 
 /// Returns where a group resumes after `commit`. `lost_commit` is a newer commit that startup
 /// truncated, if there is one.
 pub(super) fn resume_point(
+    broker: &mut StartupContext<'_>,
+    log: &mut ServedPartition,
+    commit: &OffsetCommit,
+    lost_commit: Option<&OffsetCommit>,
+) -> Result<NextDelivery, ReadError> {
+    let mut next = next_delivery(broker, log, commit, lost_commit)?;
+    if commit.offset > log.end {
+        let first = first_unread_offset(broker, log, commit)?;
+        let unread = log.end.saturating_sub(first);
+        if unread > 0 {
+            next.why
+                .facts
+                .extend(facts! { resume = first, unread = unread });
+        }
+    }
+    Ok(next)
+}
+
+/// Returns the first offset that a group cannot have received, if its `commit` is past the end of
+/// the log. A log is truncated or created again only between two leader epochs, so that offset
+/// begins the first epoch that is newer than the commit.
+fn first_unread_offset(
+    broker: &mut StartupContext<'_>,
+    log: &mut ServedPartition,
+    commit: &OffsetCommit,
+) -> Result<i64, ReadError> {
+    let own_epoch = commit.leader_epoch;
+    let mut first = own_epoch.map_or(log.end, |epoch| epoch_end_offset(log, epoch));
+    let starts = once(log.start).chain(log.epochs.values().map(|start| log.start.max(*start)));
+    let earlier: Vec<i64> = starts.filter(|start| *start < first).collect();
+    for start in earlier.into_iter().rev() {
+        if batch_timestamp_at_offset(broker, log, start)? <= Some(commit.committed_at) {
+            break;
+        }
+        first = start;
+    }
+    Ok(first)
+}
+
+fn next_delivery(
     broker: &mut StartupContext<'_>,
     log: &mut ServedPartition,
     commit: &OffsetCommit,
