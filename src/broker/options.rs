@@ -55,6 +55,10 @@ pub struct RecoveryOptions {
     #[doc(hidden)]
     #[serde(skip)]
     pub may_have_other_nodes: bool,
+    /// True if every replica has the same log as this node, so that a follower fetches nothing.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub has_equal_replicas: bool,
     /// How full the broker's own disk is, in percent. It replaces the usage of the disk that holds
     /// the files, which for a copy is another one.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -165,6 +165,10 @@ pub enum FindingRole {
     MissesDeliveredCopy,
     /// Queues that have had messages begin again at offset 0.
     RestartsQueues,
+    /// Queue entries stay in the files after their messages are gone, and will point into new ones.
+    OutlastsTruncation,
+    /// The plan with this note makes groups receive stored messages, which they may have had.
+    DeliversUnread,
     /// Startup adds queue entries that are older than a crash explains.
     AddsOldEntries,
     /// Whatever is wrong with the finding's queue may be history, which only its file would show.

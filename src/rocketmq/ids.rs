@@ -17,6 +17,7 @@ pub(crate) const REPAIR_OFFSETS_LOWERED: &str = "offsets-lowered";
 pub(crate) const REPAIR_DLEDGER_CHECKPOINT_AWAY: &str = "dledger-checkpoint-away";
 pub(crate) const REPAIR_REBUILD_DLEDGER_INDEX: &str = "dledger-index-anew";
 pub(crate) const REPAIR_DUPLICATION_OFF: &str = "duplication-off";
+pub(crate) const REPAIR_ENTRIES_ERASED: &str = "entries-erased";
 pub(crate) const REPAIR_REBUILD_EXTENSION: &str = "extension-anew";
 pub(crate) const REPAIR_FILE_LENGTH: &str = "file-length";
 pub(crate) const REPAIR_IDLE_QUEUES_RECREATED: &str = "idle-queues-recreated";

@@ -325,6 +325,7 @@ findings! {
         pub(crate) K_POSITIONS_EXPIRE = "k-positions-expire" as Expires,
     }
     [AsMaster, Skipped, Measured, AfterStartup] {
+        pub(crate) POSITIONS_BEYOND_UNREAD = "positions-beyond-unread" as FollowsLoss & SetsOffsets in CommittedOffsets,
         pub(crate) POSITIONS_BEYOND_AGAIN = "positions-beyond-again" as FollowsLoss & SetsOffsets in CommittedOffsets,
         pub(crate) POSITIONS_BEYOND = "positions-beyond" as FollowsLoss & SetsOffsets in CommittedOffsets,
         pub(crate) K_POSITION_BEHIND_LOG = "k-position-behind-log" as FollowsLoss & SetsOffsets in CommittedOffsets,
@@ -435,6 +436,9 @@ findings! {
         pub(crate) UNIT_TAGS = "unit-tags",
         pub(crate) DLEDGER_AHEAD = "dledger-ahead",
         pub(crate) CONSUMERS_STOP = "consumers-stop",
+    }
+    [Running, BlockedConsumers, Measured, Repair] {
+        pub(crate) ENTRIES_PAST_END = "entries-past-end" as FollowsLoss & OutlastsTruncation,
     }
     [NextStartup, BlockedConsumers, Measured, AfterStartup] {
         pub(crate) K_REMOTE_GAP = "k-remote-gap" as FollowsLoss,
@@ -564,6 +568,7 @@ findings! {
     }
     [Never, Nothing, Measured, ChoosePlan] {
         pub(crate) PLAN_DELETES_CONSUMED = "plan-deletes-consumed" as ReleasesSpace,
+        pub(crate) PLAN_DELIVERS_UNREAD = "plan-delivers-unread" as DeliversUnread,
         pub(crate) PLAN_ONLY_WITHOUT_REPLICAS = "plan-only-without-replicas",
         pub(crate) PLAN_POSSIBLY_DELIVERED = "plan-possibly-delivered",
         pub(crate) PLAN_PRODUCER_SEQUENCE = "plan-producer-sequence",

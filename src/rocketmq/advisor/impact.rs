@@ -37,6 +37,7 @@ use crate::rocketmq::options::file::{unset_format_finding, unset_size_finding};
 use crate::rocketmq::redelivery::{RETENTION_SETTING, keep_transactions};
 use crate::rocketmq::rehearsal::Stops;
 use crate::rocketmq::release::Release;
+use crate::rocketmq::repairs::EntriesPastEnd;
 use crate::rocketmq::startup::PROCESS_OFFSET;
 use crate::rocketmq::startup::metadata::config;
 use crate::rocketmq::{consumer_offsets, delay_offsets, early_delivery, ids, repairs};
@@ -191,11 +192,12 @@ impl<'s> ImpactAnalysis<'s> {
             Ok(stops)
         })?;
         let is_config_lost = parts::is_config_lost(store, options);
-        let (offsets, items) = if store.is_dir(&layout::config_dir()) || is_config_lost {
+        let (mut offsets, mut items) = if store.is_dir(&layout::config_dir()) || is_config_lost {
             consumer_offsets::analyse_offsets_with_items(store, recovery, options, &release)?
         } else {
             Default::default()
         };
+        consumer_offsets::find_unread_messages(startup, &release, &mut offsets, &mut items)?;
         let retention = match startup.time_ms {
             Some(time_ms) => {
                 forecast_retention_after_startup(store, recovery, options, &release, time_ms)?
@@ -245,12 +247,16 @@ impl<'s> ImpactAnalysis<'s> {
             .map(|id| Finding::new(id, Severity::Warning, None, facts! {}));
         let claims = claims::claims(self.startup, &self.offsets, self.role, &mut findings);
         findings.extend(self.outliving_consumers(&findings));
+        let past_end = self.entries_past_end(&findings)?;
+        findings.extend(past_end.iter().map(|past_end| past_end.finding.clone()));
         let (mut resolved, findings): (Vec<_>, Vec<_>) =
             (findings.into_iter()).partition(|finding| self.is_resolved_by_master(finding));
         if !self.offsets_affect_delivery() {
             resolved.extend(self.offsets.findings.iter().cloned());
         }
         let lowered_offsets = self.lowered_offsets()?;
+        let unread =
+            consumer_offsets::unread_messages_note(self.startup, &self.release, &self.offsets)?;
         // A slave that lags has such offsets too, and its files do not show that it is one.
         let is_master = matches!(
             self.role,
@@ -298,8 +304,11 @@ impl<'s> ImpactAnalysis<'s> {
             deletions: findings.iter().filter_map(unread_expiry).collect(),
             findings,
             resolved,
-            needs_finishing: is_master && lowered_offsets.is_some() || kept_transactions.is_some(),
-            finishing_repairs: (lowered_offsets.into_iter())
+            needs_finishing: past_end.is_some()
+                || is_master && lowered_offsets.is_some()
+                || kept_transactions.is_some(),
+            finishing_repairs: (past_end.map(|past_end| past_end.repair).into_iter())
+                .chain(lowered_offsets)
                 .chain(self.corrected_delay_offsets())
                 .chain(kept_transactions)
                 .collect(),
@@ -310,6 +319,7 @@ impl<'s> ImpactAnalysis<'s> {
                 .into_iter()
                 .chain(self.resets.note)
                 .chain(self.losses.possibly_delivered_note())
+                .chain(unread)
                 .collect(),
             ..StartupImpact::default()
         })
@@ -365,6 +375,23 @@ impl<'s> ImpactAnalysis<'s> {
             id: row.queue_id,
         }));
         Ok(possibly_deleted_queues(store, faulty))
+    }
+
+    /// Returns the queue entries that the startup leaves past the end of the log. They do no harm on
+    /// a follower, which fetches the same messages to the same offsets.
+    fn entries_past_end(&self, others: &[Finding]) -> Result<Option<EntriesPastEnd>, ReadError> {
+        let startup = self.startup;
+        let may_lack_tail = startup.started.outcome.counts.queue_entries_cut > 0
+            || self.truncates()
+            || self.losses.log_lacks_messages
+            || contradiction(others, &[ids::CHECKPOINT_LATER]).is_some();
+        let refetches = self.role == ReplicationRole::Follower && !startup.asked.has_equal_replicas;
+        match RunningBroker::new(startup.started, &self.release) {
+            Some(running) if may_lack_tail && !refetches => {
+                EntriesPastEnd::find(startup.edited, &running)
+            }
+            _ => Ok(None),
+        }
     }
 
     /// Returns the repair of the committed offsets that are past the end of their queue.

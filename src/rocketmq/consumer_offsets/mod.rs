@@ -15,6 +15,7 @@
 //! | `delayed` | finds delayed messages that are delivered twice |
 //! | `routes` | reports topics and groups that the broker has forgotten |
 //! | `incidents` | diagnoses offsets that do not fit their queues |
+//! | `past_end` | determines where a group must resume if its offset is past a queue's end |
 //! | `admin_commands` | determines the form and the options of the printed `mqadmin` commands |
 
 mod admin_commands;
@@ -24,6 +25,7 @@ mod delayed;
 mod deleted_times;
 mod duplicates;
 mod incidents;
+mod past_end;
 mod reasons;
 mod resume;
 mod retention;
@@ -57,6 +59,7 @@ use crate::rocketmq::ids;
 use crate::store::{ReadError, Store, StorePath};
 pub(crate) use duplicates::count_redelivered;
 pub use duplicates::delivered_twice;
+pub(crate) use past_end::{find_unread_messages, unread_messages_note};
 use retention::UnreadMessageRetention;
 pub(crate) use routes::may_lack_routes;
 use tables::ConfigTables;

@@ -87,7 +87,10 @@ fn add_checkpoint_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Resul
     Ok(())
 }
 
-fn read_checkpoint(store: &Store, path: &StorePath) -> Result<Option<Checkpoint>, ReadError> {
+pub(crate) fn read_checkpoint(
+    store: &Store,
+    path: &StorePath,
+) -> Result<Option<Checkpoint>, ReadError> {
     let Some(file) = store.get(path).filter(|file| file.size() >= 48) else {
         return Ok(None);
     };

@@ -1,5 +1,5 @@
 //! Lowers the committed offsets that point past the end of their queue. A group would otherwise
-//! skip the messages that are written before it reconnects.
+//! skip every message that is stored before it reconnects.
 
 use crate::model::edit::Edit;
 use crate::model::result::plan::Repair;
@@ -18,7 +18,8 @@ struct Excess<'f> {
     group: &'f str,
     topic: &'f str,
     queue_id: i32,
-    end: i64,
+    /// The offset of the first message that the group may not have received.
+    resume: i64,
 }
 
 impl<'f> Excess<'f> {
@@ -29,7 +30,7 @@ impl<'f> Excess<'f> {
             group: text("group")?,
             topic: text("topic")?,
             queue_id: number("queueId")?.try_into().ok()?,
-            end: number("end")?,
+            resume: number("resume").or_else(|| number("end"))?,
         })
     }
 }
@@ -59,7 +60,7 @@ pub(crate) fn lower_committed_offsets(
         expected
             .entry(key)
             .or_default()
-            .insert(excess.queue_id, excess.end);
+            .insert(excess.queue_id, excess.resume);
     }
     let is_right = |text: &String| {
         fastjson::parse(text).is_ok_and(|json| parse_committed_offsets(&json) == expected)
@@ -72,7 +73,7 @@ pub(crate) fn lower_committed_offsets(
 }
 
 fn lower(mut text: String, excess: &Excess<'_>) -> Option<String> {
-    text.replace_range(find_offset(&text, excess)?, &excess.end.to_string());
+    text.replace_range(find_offset(&text, excess)?, &excess.resume.to_string());
     Some(text)
 }
 
@@ -114,7 +115,7 @@ mod tests {
             group: "g",
             topic: "A",
             queue_id,
-            end: 7,
+            resume: 7,
         };
         assert_eq!(lower(file(120), &excess(1)), Some(file(7)));
         assert_eq!(lower(file(120), &excess(2)), None);

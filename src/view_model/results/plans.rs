@@ -5,7 +5,9 @@ use crate::broker::RecoveryOptions;
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Language, Sentence, keys, numbers};
+use crate::model::Finding;
 use crate::model::edit::Edit;
+use crate::model::finding::FindingRole;
 use crate::model::result::plan::{ExpectedPlanResult, Plan, Repair};
 use crate::store::StorePath;
 use crate::view_model::Tone;
@@ -24,7 +26,7 @@ pub fn instructions(plan: &Plan, language: Language) -> Vec<Sentence> {
 /// Returns the instruction for one repair.
 pub fn repair_instruction(remedy: &Repair, language: Language) -> Sentence {
     let edits = Vec::from_iter(&remedy.edits);
-    repair_text(&format!("remedy.{}", remedy.id), &edits, language)
+    repair_text(&format!("remedy.{}", remedy.id), &edits, None, language)
 }
 
 /// Returns a clause for each different change that `plan` makes to the files.
@@ -38,14 +40,20 @@ pub(crate) fn changes_to_files(plan: &Plan, language: Language) -> Vec<String> {
             None => changes.extend(template.map(|_| (key, Vec::from_iter(&repair.edits)))),
         }
     }
-    let clause = |(key, edits): (String, Vec<&Edit>)| repair_text(&key, &edits, language);
+    let note = plan
+        .notes
+        .iter()
+        .find(|it| it.is(FindingRole::DeliversUnread));
+    let unread = note.and_then(Finding::affected_messages);
+    let clause = |(key, edits): (String, Vec<&Edit>)| repair_text(&key, &edits, unread, language);
     changes
         .into_iter()
         .map(|it| clause(it).to_string())
         .collect()
 }
 
-fn repair_text(key: &str, edits: &[&Edit], language: Language) -> Sentence {
+/// `unread` counts the stored messages that groups receive because the plan lowers their offsets.
+fn repair_text(key: &str, edits: &[&Edit], unread: Option<u64>, language: Language) -> Sentence {
     let written = edits.iter().map(|edit| match edit {
         Edit::Write { bytes, .. } => bytes.0.len(),
         _ => 0,
@@ -53,6 +61,7 @@ fn repair_text(key: &str, edits: &[&Edit], language: Language) -> Sentence {
     let bytes = written.fold(0, usize::saturating_add);
     let mut facts = facts! { names = list_changed_files(edits, language), bytes = bytes };
     facts.extend((bytes > 0).then(|| ("written".into(), bytes.into())));
+    facts.extend(unread.map(|n| ("unread".into(), n.into())));
     language.sentence(key, &facts)
 }
 

@@ -111,6 +111,8 @@ pub(super) fn describe_consequences(context: &SummaryContext<'_>, problem: &Prob
             && !problem.is_counted_by_fault(finding)
             && !is_among_losses(problem, finding)
             && !finding.is(FindingRole::RestartsQueues)
+            // A repair that saves the truncated messages needs no second reason.
+            && !(finding.is(FindingRole::OutlastsTruncation) && problem.costs_less_as_advised())
             && (names_own_group || !is_of_brokers_own_group(finding))
     });
     let mut seen = SortedSet::new();
