@@ -132,6 +132,33 @@ fn an_export_is_sent_after_the_startup() {
     assert_eq!(after.matches("Send the exported").count(), 1, "{text}");
 }
 
+/// Two steps exported the same 422 messages, and the real broker's consumers got 412 twice.
+#[test]
+fn no_message_is_exported_twice() {
+    let store = operation("rocketmq-exported-twice", "").with("--replicas 1");
+    let folder = store.folder.path();
+    let recover = format!(
+        "storescope recover store/store --json {}",
+        store.options.join(" ")
+    );
+    // The second analysis finds the export of the first.
+    for _ in 0..2 {
+        let answer = run_in_shell(&format!("{recover} --disk-usage 10"), folder);
+        let answer = serde_json::from_slice(&answer.stdout).unwrap();
+        let mut exports = commands(&answer);
+        exports.retain(|command| command.starts_with("storescope export"));
+        assert_eq!(exports.len(), 1, "{exports:?}");
+        run_in_shell(exports[0], folder);
+    }
+    let lines = |name| {
+        fs::read_to_string(folder.join(name))
+            .unwrap()
+            .lines()
+            .count()
+    };
+    assert_eq!(["lost.jsonl", "lost-2.jsonl"].map(lines), [422, 0]);
+}
+
 /// Consumers would receive each of these seven messages twice.
 #[test]
 fn delayed_messages_that_the_repair_saves_are_not_sent_again() {

@@ -25,17 +25,25 @@ pub(super) fn describe_steps(
     context: &SummaryContext<'_>,
     steps: &[AdvisedStep],
 ) -> Vec<DescribedStep> {
-    let describe = |step: &AdvisedStep| {
-        let described = StepWords { context, steps }.describe(step).into_iter();
-        let described = described.map(|own| DescribedStep {
+    let mut words = StepWords {
+        context,
+        steps,
+        sent_exports: context.invocation.earlier_exports.clone(),
+    };
+    let mut described = Vec::new();
+    for step in steps {
+        let mut parts = words.describe(step);
+        parts.retain(|part| !part.sentence.is_empty());
+        for command in parts.iter_mut().flat_map(|part| &mut part.commands) {
+            words.separate_from_sent_exports(step, command);
+        }
+        described.extend(parts.into_iter().map(|part| DescribedStep {
             problems: step.problems.clone(),
             starts_broker: step.starts_broker(),
-            ..own
-        });
-        described.collect::<Vec<_>>()
-    };
-    let described = steps.iter().flat_map(describe);
-    described.filter(|step| !step.sentence.is_empty()).collect()
+            ..part
+        }));
+    }
+    described
 }
 
 /// Returns the text `key` above its `command`. Its prose names the command instead.
@@ -96,9 +104,26 @@ struct StepWords<'a> {
     context: &'a SummaryContext<'a>,
     /// All steps for the same answer.
     steps: &'a [AdvisedStep],
+    /// The files of the earlier steps that will be sent in full.
+    sent_exports: Vec<String>,
 }
 
 impl StepWords<'_> {
+    /// Keeps the messages that are already exported out of `command`, because they would be sent
+    /// twice.
+    fn separate_from_sent_exports(&mut self, step: &AdvisedStep, command: &mut ShellCommand) {
+        let Some(file) = command.exported_file().map(str::to_owned) else {
+            return;
+        };
+        if step.exports_from_copy() && self.has_reserve() {
+            return;
+        }
+        command.leave_out(&self.sent_exports);
+        if step.exports_losses() {
+            self.sent_exports.push(file);
+        }
+    }
+
     fn describe(&self, step: &AdvisedStep) -> Vec<DescribedStep> {
         let context = self.context;
         let one = match &step.kind {
@@ -161,7 +186,12 @@ impl StepWords<'_> {
             [Remedy::Repair { plan }, ..] => self.repair(*plan),
             [Remedy::Offer { plan, .. }, ..] => self.offer(*plan),
             [Remedy::Export, ..] => {
-                let options = ["--lost", "-o lost.jsonl"];
+                let output = if self.has_reserve() {
+                    "-o reserve.jsonl"
+                } else {
+                    "-o lost.jsonl"
+                };
+                let options = ["--lost", output];
                 let purpose = self
                     .has_reserve()
                     .then(|| context.text(keys::FIX_EXPORT_RESERVE));
@@ -223,6 +253,10 @@ impl StepWords<'_> {
         let filter = filter_option(finding);
         let mut options = vec![filter.as_deref().unwrap_or(""), options];
         options.retain(|option| !option.is_empty());
+        // An archive stays as it was, so its export would have the messages that the repair saves.
+        if self.context.invocation.is_archived && finding.is(FindingRole::ExportsMessages) {
+            options = self.after_applied_plan(&options);
+        }
         Some(self.context.invocation.command(name, &options))
     }
 
@@ -258,7 +292,7 @@ impl StepWords<'_> {
     /// Returns the list for producers. It omits what a later step saves, which would arrive twice.
     fn list_of_losses(&self) -> DescribedStep {
         let context = self.context;
-        let options = self.after_applied_plan(&["--user-messages", "--csv", "> lost.csv"]);
+        let options = self.after_applied_plan(&["--user-messages", "--csv", "-o lost.csv"]);
         let unconsumed = unconsumed_losses(context);
         let key = match (options.contains(&AFTER_REPAIR), unconsumed == Some(0)) {
             (true, true) => keys::FIX_LIST_CONSUMED_REMAINING,
@@ -291,12 +325,15 @@ impl StepWords<'_> {
 
     fn export_undone(&self, remedies: &[Remedy]) -> DescribedStep {
         let findings = remedies.iter().filter_map(Remedy::finding);
-        let commands = findings.filter_map(|finding| {
-            let options = [&filter_option(finding)?, ">> aborted.jsonl"];
-            Some(self.context.invocation.command("export", &options))
-        });
+        let filters: Vec<_> = findings.filter_map(filter_option).collect();
+        let options = filters.iter().map(String::as_str);
+        let options: Vec<_> = options.chain(["-o aborted.jsonl"]).collect();
+        let command = self.context.invocation.command("export", &options);
         DescribedStep {
-            commands: commands.collect(),
+            commands: (!filters.is_empty())
+                .then_some(command)
+                .into_iter()
+                .collect(),
             ..self.text(keys::FIX_EXPORT_UNDONE)
         }
     }
@@ -307,8 +344,14 @@ impl StepWords<'_> {
             self.has_reserve().then_some(keys::FIX_RESEND_NOT_RESERVE),
             is_listed.then_some(keys::FIX_SEND_ONCE),
         ];
+        let earlier = &self.context.invocation.earlier_exports;
+        let with_earlier = (!earlier.is_empty()).then(|| {
+            let facts = facts! { files = earlier.join(", ") };
+            self.context.sentence(keys::FIX_RESEND_EARLIER, &facts)
+        });
         let reasons = reasons.into_iter().flatten();
-        let reasons = join_sentences(reasons.map(|key| self.context.text(key)));
+        let reasons = reasons.map(|key| self.context.text(key));
+        let reasons = join_sentences(with_earlier.into_iter().chain(reasons));
         self.text(keys::FIX_RESEND)
             .with_reason(reasons.unwrap_or_default())
     }
@@ -331,7 +374,7 @@ impl StepWords<'_> {
     }
 
     /// Returns the `options` of a command that selects what stays lost after the steps.
-    fn after_applied_plan(&self, options: &[&'static str]) -> Vec<&'static str> {
+    fn after_applied_plan<'o>(&self, options: &[&'o str]) -> Vec<&'o str> {
         let is_repaired =
             Plan::best_local(self.context.plans).is_some_and(|plan| !plan.is_unrepaired());
         let option = is_repaired.then_some(AFTER_REPAIR);
