@@ -234,6 +234,7 @@ fn every_text_answer_has_a_chinese_form_and_can_go_to_a_file() {
             out(&printed),
             "{command}"
         );
+        fs::remove_file(&file).unwrap();
     }
     let inside = store.0.join("lost.csv");
     let refused = storescope(&[

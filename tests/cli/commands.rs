@@ -500,7 +500,7 @@ fn two_capsules_with_one_base_name_both_keep_their_real_names() {
     let store = Scratch::unpack("advice/operations/rocketmq-five-items");
     let folder = store.folder.path();
     let [zip, first] = ["case.zip", "first.zip"].map(|name| folder.join(name));
-    let pack = || store.run(&format!("capsule -o {}", zip.display()));
+    let pack = || store.run(&format!("capsule --force -o {}", zip.display()));
     let has_aliases = |capsule: &Path| {
         let output = storescope(&["recover", capsule.to_str().unwrap(), "--json"]);
         json(&output).to_string().contains("topic-1")

@@ -16,7 +16,7 @@ const LOG: &str = "commitlog/00000000000000000000";
 fn report(store: &Path, output: &Path) -> (i32, String) {
     let (store, output) = (store.to_str().unwrap(), output.to_str().unwrap());
     let at = "2023-11-14T23:00Z";
-    let done = storescope(&["report", store, "-o", output, "--at", at]);
+    let done = storescope(&["report", store, "-o", output, "--at", at, "--force"]);
     (exit_status(&done), String::from_utf8(done.stderr).unwrap())
 }
 

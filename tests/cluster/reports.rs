@@ -7,7 +7,7 @@ use serde_json::Value;
 use std::fs;
 
 fn report(cluster: &Cluster, file: &str, options: &str) -> String {
-    cluster.expect(&format!("report -o {file}{options}"), 1);
+    cluster.expect(&format!("report --force -o {file}{options}"), 1);
     fs::read_to_string(cluster.path(file)).unwrap()
 }
 
@@ -86,7 +86,7 @@ fn the_report_of_a_folder_covers_its_nodes_unless_one_is_chosen() {
 /// Returns the report of the nodes in one folder, and its picture.
 fn report_of_folder(nodes: &Scratch, options: &str) -> [String; 2] {
     let file = nodes.folder.path().join("report.md");
-    let output = nodes.run(&format!("report -o {}{options}", file.display()));
+    let output = nodes.run(&format!("report --force -o {}{options}", file.display()));
     let notes = String::from_utf8(output.stderr).unwrap();
     assert!(
         notes.contains("covers all nodes") && !notes.contains("and read"),

@@ -7,7 +7,7 @@ use std::fs;
 /// Writes a file with `command`, and returns its text with plain spaces and without Markdown.
 pub fn written(store: &Scratch, command: &str, name: &str) -> String {
     let file = store.folder.path().join(name);
-    store.run(&format!("{command} -o {}", file.display()));
+    store.run(&format!("{command} --force -o {}", file.display()));
     let text = fs::read_to_string(file).unwrap();
     text.replace(['\u{202f}', '\u{a0}'], " ")
         .replace(['*', '`', '\\'], "")

@@ -5,7 +5,7 @@ use crate::support::scratch::{Scratch, cases};
 use std::fs;
 
 fn picture(store: &Scratch, paths: &str) -> String {
-    let line = format!("storescope report {paths} -o picture.svg");
+    let line = format!("storescope report {paths} --force -o picture.svg");
     let output = crate::support::steps::run_in_shell(&line, store.folder.path());
     let file = store.folder.path().join("picture.svg");
     fs::read_to_string(file).unwrap_or_else(|error| panic!("{error}: {output:?}"))

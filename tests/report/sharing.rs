@@ -11,7 +11,7 @@ use storescope::store::disk;
 
 fn capsule(store: &Scratch, command: &str) -> PathBuf {
     let file = store.folder.path().join("case.zip");
-    store.run(&format!("{command} -o {}", file.display()));
+    store.run(&format!("{command} --force -o {}", file.display()));
     file
 }
 

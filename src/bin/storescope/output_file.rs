@@ -5,15 +5,13 @@
 //! the store may link to another disk, and a file of the store may have a hard link elsewhere.
 
 use super::settings_file::{has_settings_name, is_settings_file};
-use super::store_writer::is_undo_file;
-use super::unfinished_file::UnfinishedFile;
+use super::unfinished_file::{TempPath, UnfinishedFile};
 use std::fs;
-use std::io::{self, Write};
+use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 use storescope::language::{Language, keys};
 use storescope::store::{StorePath, disk};
 use storescope::{facts, input};
-use tempfile::TempPath;
 
 pub const NULL_DEVICE: &str = "/dev/null";
 
@@ -146,6 +144,17 @@ impl OutputFile {
     fn describe(&self, error: &io::Error) -> String {
         format!("{}: {error}", self.path.display())
     }
+}
+
+/// Returns true for a zip file whose first entry is that of an undo file, even if the rest is
+/// damaged.
+fn is_undo_file(path: &Path) -> bool {
+    const FIRST_ENTRY: &[u8] = b"undo.json";
+    /// The entry's name follows a header of this size.
+    const NAME_OFFSET: usize = 30;
+    let mut head = [0; NAME_OFFSET + FIRST_ENTRY.len()];
+    let read = fs::File::open(path).and_then(|mut file| file.read_exact(&mut head));
+    read.is_ok() && head.starts_with(b"PK\x03\x04") && head.ends_with(FIRST_ENTRY)
 }
 
 /// Like [`is_settings_file`], but false for a text that only quotes settings, as a repair script

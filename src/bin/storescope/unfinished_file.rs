@@ -7,7 +7,7 @@
 use std::fs::{File, Metadata};
 use std::io::{self, Write};
 use std::path::Path;
-use tempfile::TempPath;
+pub use tempfile::TempPath;
 
 /// The permissions of a new file before the umask applies. Reports are meant to be shared.
 #[cfg(unix)]

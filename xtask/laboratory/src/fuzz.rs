@@ -128,7 +128,9 @@ fn run_command(
         .arg(command)
         .arg(folder.join("store"));
     if command == "report" {
-        shell.arg("-o").arg(folder.join("report.html"));
+        shell
+            .args(["--force", "-o"])
+            .arg(folder.join("report.html"));
     }
     let output = shell
         .stdout(Stdio::null())

@@ -55,7 +55,7 @@ pub use error::{Error, IoResultExt, Result, shown};
 pub use file_use::FileUse;
 pub use listing::Listing;
 pub use path::RelativePath;
-pub use undo_file::{UndoFile, is_undo_file};
+pub use undo_file::UndoFile;
 
 use std::path::{Path, PathBuf};
 

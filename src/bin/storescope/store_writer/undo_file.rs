@@ -23,7 +23,7 @@ use rawzip::{
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fs::File;
-use std::io::{self, BufWriter, Read, Write};
+use std::io::{self, BufWriter, Write};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -49,15 +49,6 @@ fn entry_of(side: Side) -> &'static str {
         Side::Original => "original.bin",
         Side::Repaired => "repaired.bin",
     }
-}
-
-/// Returns true if the file begins as every undo file does, even if the rest is damaged.
-pub fn is_undo_file(path: &Path) -> bool {
-    /// The name of a zip file's first entry follows a header of this size.
-    const NAME_OFFSET: usize = 30;
-    let mut head = [0; NAME_OFFSET + MANIFEST.len()];
-    let read = File::open(path).and_then(|mut file| file.read_exact(&mut head));
-    read.is_ok() && head.starts_with(b"PK\x03\x04") && head.ends_with(MANIFEST.as_bytes())
 }
 
 /// The members that every version has.

@@ -56,7 +56,7 @@ fn of_command_line(store: &Path, file: &Path) -> Result<String> {
         .arg("report")
         .args(fixtures::disk::USAGE_OPTION)
         .arg(store)
-        .arg("-o")
+        .args(["--force", "-o"])
         .arg(file)
         .status()?;
     assert_eq!(status.code(), Some(1), "the log is truncated");
