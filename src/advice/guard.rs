@@ -4,7 +4,7 @@
 //! unattended, so it holds back only a startup that destroys intact data, or puts messages out of
 //! consumers' reach.
 
-use super::out_of_reach::{OutOfReach, loses_data, out_of_reach};
+use super::out_of_reach::{OutOfReach, is_fork, loses_data, out_of_reach};
 use crate::decode::num::long_of;
 use crate::model::Scope;
 use crate::model::effect::{ClaimSubject, Cure, Grade, When};
@@ -79,8 +79,8 @@ pub struct LostOnMaster {
 pub struct GuardVerdict {
     pub destruction: Destruction,
     pub lost_on_master: Option<LostOnMaster>,
-    /// The logs that another node must lead. This one must fetch their end again, or has let their
-    /// unread messages expire. The commit log has an empty name.
+    /// The logs that another node must lead. This one must fetch their end again, or would not
+    /// serve all their messages. The commit log has an empty name.
     pub awaited_logs: BTreeSet<String>,
     pub other_copy: OtherCopy,
     /// The reasons why the startup may destroy data that was not counted.
@@ -93,6 +93,8 @@ pub struct GuardVerdict {
     /// The [`Self::token_without_leader`], if any log is awaited.
     leaderless_token: Option<String>,
     unreadable: Option<LossPart>,
+    /// Identifies the messages that expire or are unreadable only if this node leads.
+    loss_as_leader: Option<String>,
 }
 
 /// One kind of loss for which a startup is held.
@@ -131,7 +133,6 @@ impl GuardVerdict {
             problem.is_log_fault() && cost.is_some_and(|it| !it.destroyed.is_empty())
         });
         let logs = awaiting(problems).filter_map(|problem| problem.log(outcome));
-        let logs = logs.map(|log| log.to_string());
         let expiring = fingerprints.expired_as_leader.logs.iter().cloned();
         let findings = problems.iter().flat_map(|problem| &problem.findings);
         let lost_by_master = of_master
@@ -139,12 +140,32 @@ impl GuardVerdict {
             .filter(|_| lost_on_master.is_some_and(|it| it.has_slave));
         let losing = problems.iter().filter(|problem| loses_data(problem));
         let losing = Vec::from_iter(losing.chain(lost_by_master.copied()));
+        let (as_leader, unreachable): (Vec<_>, Vec<_>) = out_of_reach(outcome, problems)
+            .into_iter()
+            .partition(OutOfReach::harms_only_leader);
+        // The operator who accepts a destruction has accepted its consequences on any node.
+        let as_leader = as_leader.iter().filter(|_| losing.is_empty());
+        let as_leader = Vec::from_iter(as_leader.map(|part| part.problem));
+        let mut if_leading = fingerprints.expired_as_leader.fingerprint.clone();
+        identify(&mut if_leading, outcome, &as_leader);
+        let unserved = as_leader.iter().filter_map(|problem| problem.log(outcome));
+        let awaited_logs = logs
+            .chain(unserved)
+            .map(|log| log.to_string())
+            .chain(expiring)
+            .collect();
+        let has_fork = problems.iter().any(is_fork);
+        let other_copy = (destroying.chain(of_master).map(other_copy))
+            .chain(has_fork.then_some(OtherCopy::Exists))
+            .max();
         let mut verdict = Self {
             destruction,
             lost_on_master,
-            awaited_logs: logs.chain(expiring).collect(),
-            unreadable: unreadable_part(outcome, problems, &losing, &fingerprints.unreadable),
-            other_copy: (destroying.chain(of_master).map(other_copy).max()).unwrap_or_default(),
+            awaited_logs,
+            loss_as_leader: (!as_leader.is_empty() || fingerprints.expired_as_leader.messages > 0)
+                .then(|| if_leading.token()),
+            unreadable: unreadable_part(outcome, unreachable, &losing, &fingerprints.unreadable),
+            other_copy: other_copy.unwrap_or_default(),
             doubts: findings.filter(|it| raises_doubt(it)).cloned().collect(),
             has_one_log,
             fingerprints,
@@ -326,39 +347,41 @@ impl GuardVerdict {
             outcome,
             &Vec::from_iter(awaiting(problems)),
         );
-        let expiry = &self.fingerprints.expired_as_leader;
-        if expiry.messages > 0 {
-            fingerprint.add(&expiry.fingerprint.token(), &[]);
+        if let Some(loss) = &self.loss_as_leader {
+            fingerprint.add(loss, &[]);
         }
         fingerprint.token()
     }
 }
 
-/// Returns the loss of the problems that make messages unreadable. `listed` identifies those among
-/// the losses. In a log of one of the `losing` problems, they are a consequence of that loss.
+/// Returns the loss of the problems that make messages unreadable. `listed` identifies the messages
+/// among the losses. It equals the fingerprint that they had while they were hidden, so that the
+/// token of an accepted gap stays valid after that startup.
 fn unreadable_part(
     outcome: &Outcome,
-    problems: &[Problem],
+    mut all: Vec<OutOfReach<'_>>,
     losing: &[&Problem],
     listed: &Fingerprint,
 ) -> Option<LossPart> {
-    let is_consequence = |problem: &Problem| {
-        let log = problem.log(outcome);
-        loses_data(problem) || log.is_some() && losing.iter().any(|it| it.log(outcome) == log)
+    // One of the `losing` problems explains the harm in its own log, and any that has no count.
+    let is_consequence = |part: &&OutOfReach<'_>| {
+        let log = part.problem.log(outcome);
+        loses_data(part.problem)
+            || losing
+                .iter()
+                .any(|other| !part.is_listed || log.is_some() && other.log(outcome) == log)
     };
-    let mut all = out_of_reach(outcome, problems);
-    all.retain(|it| it.messages.is_some() || !is_consequence(it.problem));
-    let add = |sum: u64, part: &OutOfReach<'_>| Some(sum.saturating_add(part.messages?));
-    let separate = all.iter().map(|it| it.problem);
-    let separate = Vec::from_iter(separate.filter(|problem| !is_consequence(problem)));
+    all.retain(|part| part.is_listed || !is_consequence(&part));
+    let separate = Vec::from_iter(all.iter().filter(|part| !is_consequence(part)));
     // New messages move the end of a log, so that only identifies a loss without listed messages.
-    let is_unlisted = |problem: &&Problem| {
-        (problem.as_it_is.as_ref()).is_none_or(|cost| cost.destroyed.unreadable_messages == 0)
-    };
-    let unlisted = Vec::from_iter(separate.iter().copied().filter(is_unlisted));
+    let unlisted = separate.iter().filter(|part| !part.is_listed);
     let mut fingerprint = listed.clone();
-    fingerprint.add("unreadable", &[]);
-    identify(&mut fingerprint, outcome, &unlisted);
+    identify(
+        &mut fingerprint,
+        outcome,
+        &Vec::from_iter(unlisted.map(|part| part.problem)),
+    );
+    let add = |sum: u64, part: &OutOfReach<'_>| Some(sum.saturating_add(part.messages?));
     (!all.is_empty()).then(|| LossPart {
         messages: all.iter().try_fold(0, add),
         token: (!separate.is_empty()).then(|| fingerprint.token()),

@@ -61,13 +61,15 @@ impl UnattendedRepair {
             roles.any(|role| matches!(role, ReplicationRole::Source | ReplicationRole::Elected));
         let needs_setting =
             !advised.retention.is_empty() || advised.steps().any(|step| step.path().is_none());
+        // A lost tail can make the broker pass delayed messages. No repair delivers those, and they
+        // stay in the log, so they are no reason to leave the other faults.
+        let undelivered = (unrepaired.expect.losses).map_or(0, |losses| losses.undelivered);
         // A plan can also avoid a truncation by making recovery overlook the damage.
         let keeps_messages = verdict.destruction.is_empty()
             && advised.is_served()
-            && advised
-                .expect
-                .losses
-                .is_some_and(|losses| losses.intact_lost_user_messages() == 0);
+            && (advised.expect.losses).is_some_and(|losses| {
+                losses.intact_lost_user_messages() <= losses.undelivered.min(undelivered)
+            });
         let is_settled = diagnosis.basis().depends_on().is_empty()
             && matches!(
                 diagnosis.action(),

@@ -248,7 +248,9 @@ impl Fingerprints {
         } else if rules.has_expired(loss) {
             self.count_expired(rules, &loss.log(), loss.messages())
         } else if rules.withholds(loss) {
-            self.unreadable.add("", &[long_of(loss.more)]);
+            if loss.more > 0 {
+                self.unreadable.add("", &[long_of(loss.more)]);
+            }
             &mut self.unreadable
         } else {
             return;
