@@ -72,7 +72,8 @@ impl ClusterNode {
             .startup(progress)
             .map_err(|why| failed(name, why))?;
         let node = (name, analysis.store(), analysis.options());
-        let logs = LocalLogs::after_startup(node, started, analysis.scope.whole_log, progress)?;
+        let reads_all = !analysis.scope.is_quick();
+        let logs = LocalLogs::after_startup(node, started, reads_all, progress)?;
         let original = Rc::new(analysis);
         Ok(Self {
             name: name.to_owned(),
@@ -96,6 +97,7 @@ impl ClusterNode {
             Request::Summary(detail) => {
                 return Ok(Reply::Summary(Box::new(self.summary(*detail, progress)?)));
             }
+            Request::ReadAll => self.read_all(progress)?,
             Request::Propose(logs) => return self.propose(logs, progress).map(Reply::Proposal),
             Request::Repair(logs) => self.stage_repair(logs, progress)?,
             Request::Plan(logs, detail) => self.choose_own_plan(logs, *detail, progress)?,
@@ -108,6 +110,17 @@ impl ClusterNode {
             _ => return self.logs.answer(request),
         }
         Ok(Reply::Done)
+    }
+
+    /// Completes a node that was opened with a quick scope. Nothing may be staged yet.
+    fn read_all(&mut self, progress: OnProgress<'_>) -> Result<()> {
+        if !self.original.scope.is_quick() {
+            return Ok(());
+        }
+        self.logs.read_all(progress).map_err(unread)?;
+        self.original = Rc::new(self.original.with_quick(false));
+        self.staged = (self.logs.revision, self.original.clone());
+        Ok(())
     }
 
     /// Returns the summary for a file.

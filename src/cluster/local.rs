@@ -164,7 +164,6 @@ impl LocalLogs {
     pub fn answer(&mut self, request: Request) -> peer::Result<Reply> {
         let reply = match request {
             Request::Summary(_) => Ok(Reply::Summary(Box::new(self.summary()))),
-            Request::ReadAll => self.read_all(&mut drop).map(|()| Reply::Done),
             Request::Divide(logs) => self.divide(logs).map(Reply::Logs),
             Request::Donate(ranges) => self.donate(ranges).map(Reply::Entries),
             Request::Accept(entries) => self.accept(entries).map(|()| Reply::Done),

@@ -45,7 +45,7 @@ impl Default for AssessmentScope {
     fn default() -> Self {
         Self {
             whole_log: false,
-            all_losses: false,
+            all_losses: true,
             faster_plans: false,
             now_ms: None,
         }
@@ -194,7 +194,7 @@ pub(crate) fn assess(
     let outcome = &*options.input_for_advice(&recovery.outcome);
     let unrepaired = Plan::unrepaired_mut(&mut plans);
     if let Some(plan) = unrepaired.filter(|_| outcome.truncates_before_failing()) {
-        list_truncation(store, recovery, options, plan, visit, progress)?;
+        list_truncation(store, recovery, options, scope, plan, visit, progress)?;
     }
     if options.has_no_backup && Plan::best_local(&plans).is_some_and(Plan::is_served) {
         plans.retain(|plan| !plan.needs_a_backup());

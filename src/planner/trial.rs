@@ -474,6 +474,7 @@ pub(super) fn list_truncation(
     store: &Store,
     recovery: &RecoveryResult,
     options: &RecoveryOptions,
+    scope: AssessmentScope,
     plan: &mut Plan,
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
@@ -489,7 +490,6 @@ pub(super) fn list_truncation(
             tally.add(&loss);
             visit(loss);
         };
-        let scope = AssessmentScope::default();
         plan.expect.losses = visit_losses(store, recovery, options, scope, visit, progress)?;
     }
     let problems = StartupProblems::list(outcome, plan, &[], tally, &[], &deletions);

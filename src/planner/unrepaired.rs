@@ -33,7 +33,7 @@ pub(crate) fn assess_unrepaired(
     let rules = destruction_rules(store, recovery, options)?;
     let mut fingerprints = Fingerprints::default();
     let visit = &mut |loss: Loss| fingerprints.add_loss(&rules, &loss);
-    let scope = AssessmentScope::default();
+    let scope = AssessmentScope::default().quick();
     let is_searched = outcome.end.is_loaded()
         && Evidence::from_capsule_if_options_match(store, options).is_none()
         && may_lose_data(store, recovery, options)?;
@@ -44,7 +44,7 @@ pub(crate) fn assess_unrepaired(
         (simulated.plan, simulated.deletions)
     } else {
         let mut plan = Plan::default();
-        list_truncation(store, recovery, options, &mut plan, visit, progress)?;
+        list_truncation(store, recovery, options, scope, &mut plan, visit, progress)?;
         (plan, rules.deletions.clone())
     };
     for deletion in deletions {

@@ -1,4 +1,5 @@
 //! What the old files of a large RocketMQ log cost, which the startup trusts without reading them.
+//! A quick answer does not read them either.
 
 use crate::store::browser_cache::through_the_cache;
 use crate::store::passes::Message;
@@ -8,8 +9,10 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use storescope::Analysis;
 use storescope::model::Outcome;
+use storescope::model::result::plan::Plan;
 use storescope::protocol::{Answer, Question};
 use storescope::store::{ReadAt, ReadError, Store, StorePath};
+use storescope::types::AssessmentScope;
 
 const LOG_FILE_BYTES: u64 = 1 << 30;
 /// The number of delayed messages, and of transactions, in each log file.
@@ -170,9 +173,12 @@ fn cost_of_a_trusted_file(assess: fn(&Broker)) -> [u64; 2] {
 }
 
 #[test]
-fn a_trusted_file_of_settled_messages_costs_the_command_line_a_few_reads() {
+fn a_trusted_file_of_settled_messages_costs_a_quick_answer_a_few_reads() {
     let [reads, bytes] = cost_of_a_trusted_file(|broker| {
-        let outcome = broker.analysis().outcome(&mut drop).unwrap();
+        let analysis = broker
+            .analysis()
+            .with_scope(AssessmentScope::default().quick());
+        let outcome = analysis.outcome(&mut drop).unwrap();
         assert_eq!(outcome.losses.unwrap().lost(), 0);
         assert_eq!(committed_twice(&outcome), None);
     });
@@ -183,17 +189,39 @@ fn a_trusted_file_of_settled_messages_costs_the_command_line_a_few_reads() {
 }
 
 #[test]
-fn a_trusted_file_of_settled_messages_costs_the_page_a_few_reads() {
+fn a_trusted_file_of_settled_messages_costs_the_first_answer_of_the_page_a_few_reads() {
     let [reads, bytes] = cost_of_a_trusted_file(|broker| {
         let mut worker = Worker::on(through_the_cache(&broker.store).0, true, Default::default());
         worker.recover();
-        let Answer::Plans(Ok(plans)) = worker.ask(Question::PlansNow) else {
+        let Answer::QuickPlans(Some(plans)) = worker.ask(Question::QuickPlans { is_now: true })
+        else {
             panic!("no plans");
         };
         assert_eq!(plans[0].expect.user_lost(), Some(0));
     });
     assert!(
         reads <= 4 && bytes <= 500_000,
+        "{reads} reads, {bytes} bytes"
+    );
+}
+
+#[test]
+fn the_page_reads_the_trusted_files_after_its_first_answer() {
+    let [reads, bytes] = cost_of_a_trusted_file(|broker| {
+        let mut worker = Worker::on(through_the_cache(&broker.store).0, true, Default::default());
+        worker.recover();
+        let Answer::QuickPlans(Some(quick)) = worker.ask(Question::QuickPlans { is_now: true })
+        else {
+            panic!("no quick plans");
+        };
+        let Answer::Plans(Ok(complete)) = worker.ask(Question::PlansNow) else {
+            panic!("no plans");
+        };
+        assert!(Plan::unread_bytes(&quick) >= 3 * LOG_FILE_BYTES);
+        assert_eq!(Plan::unread_bytes(&complete), 0);
+    });
+    assert!(
+        (2_000_000..50_000_000).contains(&bytes),
         "{reads} reads, {bytes} bytes"
     );
 }
