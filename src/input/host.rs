@@ -42,7 +42,8 @@ impl BrokerList<'_> {
         } else {
             self.open_folder(&input, &main, &folders, options, findings)
         };
-        opened.store.host.clone_from(&input.host);
+        // The broker may have added what it found out about the host.
+        opened.store.host = opened.store.host.take().or_else(|| input.host.clone());
 
         let store = &opened.store;
         let outside = logs.iter().filter(|log| log.below(&main).is_none());
@@ -53,7 +54,7 @@ impl BrokerList<'_> {
             opened.findings.push(misplacement(host, directory));
             opened.store.host = Some(Rc::new(ListedHost {
                 misplaced: Some((directory.clone(), files)),
-                ..host.clone()
+                ..store.host.as_deref().unwrap_or(host).clone()
             }));
         }
         opened

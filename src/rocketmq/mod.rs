@@ -143,24 +143,18 @@ impl broker::StoreDetector for RocketMq {
                     input, folder, host,
                 )),
             });
-        let shared_log_folder = |store: &Store| {
-            let finding = open::shared_log_folder::finding(input, folder, store, options);
-            finding.filter(|_| !uses_dledger(options))
-        };
-        if let Some((mut store, mut findings)) = on_host {
-            findings.extend(shared_log_folder(&store));
+        if let Some((mut store, findings)) = on_host {
             open::client_offsets::import_client_offsets(input, &mut store);
             return (store, findings);
         }
         let setting = open::installation::listed_log_folders(options);
         let (mut store, mut findings) =
             open::log_roots::merge_log_folders(input, folder, setting.as_deref());
-        let shared = shared_log_folder(&store);
+        let is_shared = open::shared_log_folder::named_by_settings(options).is_some();
         findings.retain(|finding| {
             finding.id != ids::LOG_ROOT_MISSING
-                || shared.is_none() && !open::parts::needs_no_log_folder(&store)
+                || !is_shared && !open::parts::needs_no_log_folder(&store)
         });
-        findings.extend(shared);
         if setting.is_none() && options.file_settings.is_some() {
             findings.extend(open::log_roots::unlisted_folders_finding(&findings));
         }
@@ -234,7 +228,7 @@ impl broker::StoreDetector for RocketMq {
 
     fn empty_directories(&self, store: &Store, options: &RecoveryOptions) -> Vec<Finding> {
         let is_known = !uses_dledger(options) || store.is_empty();
-        let is_shared = open::shared_log_folder::named_by_settings(options).is_some();
+        let is_shared = open::shared_log_folder::find(store, options).is_some();
         let finding = open::log_roots::empty_log_finding(store);
         Vec::from_iter(finding.filter(|_| is_known && !is_shared))
     }

@@ -67,6 +67,8 @@ pub(crate) struct ListedHost {
     pub unopened: Vec<(HostDirectory, Store)>,
     /// The one among them that has log files of the opened store, with only those files.
     pub misplaced: Option<(HostDirectory, Store)>,
+    /// The path of a log directory that also holds the broker's other files.
+    pub shared_log_folder: Option<String>,
     /// The path of each log, with that file and its rotated predecessors.
     pub logs: Vec<(String, Store)>,
     pub settings_modified_ms: Option<i64>,

@@ -23,6 +23,7 @@ use crate::rocketmq::options::DLEDGER_ID;
 use crate::store::host::{DirectoryRole, ListedHost};
 use crate::store::{ReadWindow, Store, StorePath};
 use std::collections::BTreeSet;
+use std::rc::Rc;
 
 /// A folder that contains commit log files.
 struct CommitLogFolder {
@@ -99,6 +100,10 @@ pub(crate) fn merge_log_folders_of_host(
         folders.extend((!names.is_empty()).then_some(CommitLogFolder { path, names }));
     }
     let findings = merge_into_log_dir(&mut store, input, root, &Vec::from_iter(&folders));
+    store.host = Some(Rc::new(ListedHost {
+        shared_log_folder: shared_log_folder::on_host(input, root, host),
+        ..host.clone()
+    }));
     (store, findings)
 }
 

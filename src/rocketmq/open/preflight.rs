@@ -4,6 +4,7 @@
 //! Source: `BrokerStartup`, `BrokerController#initialize`, `DefaultMessageStore#start`. A port that
 //! another program uses cannot be detected from the files.
 
+use super::shared_log_folder;
 use crate::broker::RecoveryOptions;
 use crate::decode::java;
 use crate::facts;
@@ -22,6 +23,7 @@ pub fn findings(store: &Store, options: &RecoveryOptions, release: &Release) -> 
         .chain(check_settings(options, release))
         .chain(check_thread_pools(options))
         .chain(check_ports(options, release))
+        .chain(shared_log_folder::finding(store, options, release))
         .collect()
 }
 

@@ -3,17 +3,17 @@
 //! `MappedFileQueue#load` takes every file of that directory for a log file, and fails at the first
 //! one of another size. Those files are intact and needed, so only the setting may change.
 
-use super::detect_version::detect_version;
 use super::installation::ROOT_FOLDER;
 use super::log_roots::{begins_with_a_record, log_file_names};
 use crate::broker::RecoveryOptions;
 use crate::facts;
-use crate::model::{Fact, Finding, Scope, Severity};
+use crate::model::{Fact, Finding, Scope};
 use crate::rocketmq::format::layout;
 use crate::rocketmq::ids;
 use crate::rocketmq::options::LOG_FOLDERS;
 use crate::rocketmq::release::Release;
-use crate::store::host::DirectoryRole;
+use crate::rocketmq::uses_dledger;
+use crate::store::host::{DirectoryRole, ListedHost};
 use crate::store::{Store, StorePath};
 
 /// The folders of a store that hold something else than its commit log.
@@ -27,28 +27,33 @@ const OTHER_FOLDERS: [&str; 7] = [
     "timerlog",
 ];
 
-/// Reports the first such directory. `store` is the one at `root` in `input`.
-pub(crate) fn finding(
-    input: &Store,
-    root: &StorePath,
+/// Reports such a directory, unless `release` starts with it.
+pub(super) fn finding(
     store: &Store,
     options: &RecoveryOptions,
+    release: &Release,
 ) -> Option<Finding> {
-    let on_host = || {
-        let mut opened = input.host.as_ref()?.opened.iter();
-        let (directory, _) = opened.find(|(directory, folder)| {
-            directory.role == DirectoryRole::Log
-                && (folder.as_ref()).is_some_and(|folder| is_shared(input, root, folder))
-        })?;
-        Some(directory.path.as_str())
-    };
-    let folder = on_host().or_else(|| named_by_settings(options))?;
-    // These releases load the log files, whose names sort first, and ignore the rest.
-    let release = Release::choose_or_newest(options.release.as_deref(), store, detect_version);
+    // Some releases load the log files, whose names sort first, and ignore the rest.
     let is_tolerated = release.known.policy().passes_wrong_length;
+    let folder = find(store, options).filter(|_| !is_tolerated && !uses_dledger(options))?;
     let facts = facts! { folder = Fact::path(folder) };
-    let finding = Finding::new(ids::LOG_FOLDER_SHARED, Severity::Error, None, facts);
-    (!is_tolerated).then(|| finding.about(Scope::setting(LOG_FOLDERS)))
+    let finding = Finding::startup_blocker(ids::LOG_FOLDER_SHARED, None, facts);
+    Some(finding.about(Scope::setting(LOG_FOLDERS)))
+}
+
+/// Returns the path of such a directory, as the settings spell it.
+pub(crate) fn find<'s>(store: &'s Store, options: &'s RecoveryOptions) -> Option<&'s str> {
+    let on_host = (store.host.as_ref()).and_then(|host| host.shared_log_folder.as_deref());
+    on_host.or_else(|| named_by_settings(options))
+}
+
+/// Searches the log directories of `host`, whose store is at `root` in `input`.
+pub(super) fn on_host(input: &Store, root: &StorePath, host: &ListedHost) -> Option<String> {
+    let (directory, _) = host.opened.iter().find(|(directory, folder)| {
+        directory.role == DirectoryRole::Log
+            && (folder.as_ref()).is_some_and(|folder| is_shared(input, root, folder))
+    })?;
+    Some(directory.path.clone())
 }
 
 /// Returns the log's directory if the settings alone show that it is shared.

@@ -82,6 +82,7 @@ pub(crate) fn open_host(
         opened,
         unopened,
         misplaced: None,
+        shared_log_folder: None,
         logs: logs.map(|it| (it.clone(), list_log(it.as_ref()))).collect(),
         settings_modified_ms: match host.settings_file.as_str() {
             // The broker runs with its defaults.
