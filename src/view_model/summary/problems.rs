@@ -252,8 +252,11 @@ fn with_effects(context: &SummaryContext<'_>, text: Sentence, problems: &[&Probl
 /// the log adds to them.
 fn cost_without_leader(context: &SummaryContext<'_>, problems: &[&Problem]) -> Sentence {
     let costs = total_costs(problems).into_iter().flatten();
+    // A forked slave gets no later message, whichever node leads.
+    let mut findings = problems.iter().flat_map(|problem| &problem.findings);
+    let is_forked = findings.any(|finding| finding.has_cure(Cure::CopyFromMaster));
     match costs.map(|cost| cost.of(Harm::Refetch)).max() {
-        Some(n @ 1..) => context.count_sentence(keys::COST_WITHOUT_LEADER, n),
+        Some(n @ 1..) if !is_forked => context.count_sentence(keys::COST_WITHOUT_LEADER, n),
         _ => Sentence::default(),
     }
 }
