@@ -25,7 +25,7 @@ use crate::facts;
 use crate::kafka::format::batch::MARKER_BYTES;
 use crate::kafka::format::index::AbortedTxn;
 use crate::kafka::format::layout::{self, DirSuffix};
-use crate::kafka::format::record::{DecodedRecords, Record};
+use crate::kafka::format::record::{DecodedRecords, Record, RecordError};
 use crate::kafka::ids;
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, max_records_in};
@@ -698,16 +698,26 @@ impl LossCollector<'_, '_> {
         // offsets of a compacted batch may have had no record.
         let fits_in_batch = last.abs_diff(first) < max_records_in(batch.size);
         if decoded.fault.is_some() && !batch.is_compacted() && fits_in_batch {
-            self.report_undecoded(next_offset..=last, &location);
+            // The broker has no limit on a batch's expansion, so such records are intact.
+            let is_intact = decoded.fault == Some(RecordError::TooLarge);
+            self.report_undecoded(next_offset..=last, &location, is_intact);
         }
         Ok(())
     }
 
     /// Reports the records after a decode error in the batch at `location`.
-    fn report_undecoded(&mut self, offsets: RangeInclusive<i64>, location: &Location) {
+    fn report_undecoded(
+        &mut self,
+        offsets: RangeInclusive<i64>,
+        location: &Location,
+        is_intact: bool,
+    ) {
         let fate = self.unreadable_fate(location);
         for offset in offsets {
-            self.emit_loss(self.new_loss(offset, fate, Some(location)));
+            self.emit_loss(Loss {
+                readable: is_intact && fate == LossFate::Cut,
+                ..self.new_loss(offset, fate, Some(location))
+            });
         }
     }
 
