@@ -33,6 +33,12 @@ impl TextPattern {
         }
     }
 
+    /// Returns true if the pattern and `list`, both split at commas, have an item in common.
+    fn shares_item_with(&self, list: &str) -> bool {
+        let mut wanted = self.0.split(',');
+        wanted.any(|wanted| list.split(',').any(|item| item == wanted))
+    }
+
     /// Returns true if the pattern's text occurs anywhere in `bytes`.
     pub fn is_in(&self, bytes: &[u8]) -> bool {
         let text = self.0.trim_matches('*').as_bytes();
@@ -155,7 +161,12 @@ impl Filter {
     ) -> bool {
         let has_key = |pattern: &TextPattern| matches_any_key(pattern, message.keys.as_deref());
         let has_property = |(name, pattern): &(String, Option<TextPattern>)| {
-            property(name).is_some_and(|value| matches_pattern(pattern, Some(&value)))
+            property(name).is_some_and(|value| {
+                matches_pattern(pattern, Some(&value))
+                    || pattern
+                        .as_ref()
+                        .is_some_and(|it| it.shares_item_with(&value))
+            })
         };
         let matches_any_field = |pattern: &TextPattern| {
             let labels = [&message.tag, &message.unique_key];

@@ -210,6 +210,7 @@ fn entries_that_a_light_queue_lacks_are_counted() {
     run_printed(&store, "export").unwrap();
     let exported = fs::read_to_string(store.folder.path().join("light.jsonl")).unwrap();
     assert_eq!(exported.lines().count(), 8);
+    assert_says(&store, &["prop:INNER_MULTI_DISPATCH=%LMQ%box"]);
 }
 
 const LIGHT_ENTRIES: &str = "consumequeue/%LMQ%box/0/00000000000000000000";

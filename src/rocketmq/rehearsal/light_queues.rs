@@ -27,6 +27,8 @@ use std::ops::Range;
 const QUEUE_ID: i32 = 0;
 /// The property in which a message lists its light message queues.
 const QUEUE_NAMES: &str = "INNER_MULTI_DISPATCH";
+/// A printed command with a longer list of queues could no longer be read.
+const MAX_FILTER_BYTES: usize = 2000;
 /// The broker ends a queue at this entry.
 const UNWRITTEN: Unit = Unit {
     offset: 0,
@@ -208,6 +210,13 @@ fn gap_finding(queues: &SortedMap<String, Comparison>) -> Option<Finding> {
     let (name, gap) = gaps.iter().max_by_key(|(_, gap)| gap.messages)?;
     let first = gaps.iter().map(|(_, gap)| gap.first_offset).min()?;
     let last = gaps.iter().map(|(_, gap)| gap.last_offset).max()?;
+    let names = Vec::from_iter(gaps.iter().map(|(name, _)| name.as_str())).join(",");
+    let fits_in_filter = names.len() <= MAX_FILTER_BYTES && !names.contains([' ', '"']);
+    let names = if fits_in_filter {
+        format!("={names}")
+    } else {
+        String::new()
+    };
     let queue = format!("{name}/{QUEUE_ID}");
     let mut facts = facts! {
         queue = Fact::queue(queue.clone()),
@@ -215,8 +224,7 @@ fn gap_finding(queues: &SortedMap<String, Comparison>) -> Option<Finding> {
         messages = gap.messages,
         offset = gap.first_offset,
         topic = Fact::topic(gap.first_topic.as_str()),
-        // It names no queue, because a filter cannot match one item of a list.
-        filter = Fact::text(format!("prop:{QUEUE_NAMES} at:{first}..{last}")),
+        filter = Fact::text(format!("prop:{QUEUE_NAMES}{names} at:{first}..{last}")),
     };
     if gaps.len() > 1 {
         facts.extend(facts! { others = gaps.len().saturating_sub(1) });
