@@ -60,8 +60,8 @@ fn damage_before_dispatched_messages_is_no_fork() {
 }
 
 #[test]
-fn a_slave_without_a_master_is_repaired_as_the_only_copy() {
+fn a_slave_without_a_master_exports_its_later_messages() {
     let store = slave().with("--replicas 1");
     assert!(!is_forked(&store));
-    assert_eq!(action(&store), "repair");
+    assert!(screen(&store).contains("36 lost messages"));
 }

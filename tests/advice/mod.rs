@@ -15,9 +15,13 @@ mod commands;
 #[cfg(unix)]
 mod crashed_replicas;
 #[cfg(unix)]
+mod fatal_errors;
+#[cfg(unix)]
 mod flipped_bits;
 #[cfg(unix)]
 mod following;
+#[cfg(unix)]
+mod forked_slave;
 #[cfg(unix)]
 mod history;
 #[cfg(unix)]

@@ -91,3 +91,17 @@ fn an_edit_does_not_change_the_guessed_version() {
     let same = sides.filter(|side| side.contains("RocketMQ 4.9.8"));
     assert_eq!(same.count(), 2, "{compared:?}");
 }
+
+/// Without its topics, the broker serves nothing. `lock` shows that the input is its directory.
+#[test]
+fn a_directory_without_config_gets_no_all_clear_even_without_settings() {
+    let store = Scratch::unpack("incidents/rocketmq-4.9.7-killed").with("--replicas 1");
+    fs::remove_dir_all(store.store.join("config")).unwrap();
+    let text = screen(&store);
+    assert!(text.contains("Restore config/"), "{text}");
+    assert_eq!(store.run("recover").status.code(), Some(1));
+
+    // A program that embeds the store has written this one, and never had a `config/`.
+    let embedded = Scratch::unpack("incidents/rocketmq-4.4.0-clean-shutdown");
+    assert!(!screen(&embedded).contains("Restore config/"));
+}
