@@ -91,6 +91,8 @@ pub(super) fn comparison_of(survey: &Survey) -> Result<ReplicaComparison, Explan
     for (log, result) in survey.logs.iter().zip(&results) {
         if let Some(mut compared) = result.to_compared_log(&log.name, &worse_copies) {
             (compared.compared_from, compared.estimated) = (log.compared_from(), log.is_estimated);
+            let unread = log.copies.iter().map(|copy| copy.log.unread_bytes);
+            compared.unread_bytes = Some(unread.fold(0, u64::saturating_add)).filter(|n| *n > 0);
             if log.is_replicated() {
                 compared.repair = LogPlan::of(log, Base::Newest, Damage::Keep).result;
                 disregard_old_fork(&mut compared);

@@ -207,6 +207,9 @@ pub struct ComparedLog {
     /// The offset before which a large log was not compared.
     #[serde(default)]
     pub compared_from: Option<i64>,
+    /// The size of the files that were not read, on all nodes together.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unread_bytes: Option<u64>,
     /// True if the counts are estimates, because a copy comes from a summary file.
     #[serde(default)]
     pub estimated: bool,

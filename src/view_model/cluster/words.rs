@@ -157,7 +157,11 @@ impl ClusterWords<'_> {
     pub fn unread(&self) -> Option<Sentence> {
         let logs = &self.diagnosis.comparison.logs;
         logs.iter().find_map(|log| log.compared_from)?;
-        let facts = facts! {};
+        let sizes = logs.iter().filter_map(|log| log.unread_bytes);
+        let facts = match sizes.reduce(u64::saturating_add) {
+            Some(bytes) => facts! { bytes = bytes },
+            None => facts! {},
+        };
         Some(self.language.sentence(keys::UNREAD_NODES, &facts))
     }
 
