@@ -176,7 +176,7 @@ impl Browser {
 
     /// Returns the headline once the advice has been worked out.
     pub fn advice(&self) -> Result<String> {
-        self.wait_for_element("#advice")?;
+        self.wait_for_element("#advice:not(:has(#provisional-advice))")?;
         Ok(self.text("#verdict")?.replace(['\u{a0}', '\u{202f}'], " "))
     }
 

@@ -20,6 +20,8 @@ pub struct Cluster {
     pub nodes: Vec<Node>,
     /// `None` while a worker compares the nodes.
     pub comparison: Option<Result<PtrEqRc<ReplicaComparison>, Explanation>>,
+    /// True while a worker reads the files that `comparison` has left out.
+    pub is_provisional: bool,
     pub options: RecoveryOptions,
     /// How `storescope open` named the nodes, if it has compared them.
     pub invocation: Option<Invocation>,
@@ -44,6 +46,7 @@ impl Cluster {
         let cluster = Self {
             nodes: stores.chain(summaries).collect(),
             comparison: None,
+            is_provisional: false,
             options: options.clone(),
             invocation: None,
             files: files.clone(),

@@ -94,7 +94,7 @@ pub enum AppMsg {
     Worker(WorkerRole, WorkerEvent),
     NodesCompared(
         PtrEqRc<Cluster>,
-        Result<Box<ReplicaComparison>, Explanation>,
+        Result<(Box<ReplicaComparison>, bool), Explanation>,
     ),
     /// A view of one node is shown, although the route names none.
     ChooseNode,
@@ -287,7 +287,7 @@ impl Component for App {
                 if let Some(error) = &self.loader.queries.error {
                     { failure::render_query_error(error, language, link) }
                 } else if let Some(slow_query) = self.loader.visible_slow_query(&self.router) {
-                    { progress::render_query_progress(slow_query.progress, language, link) }
+                    { progress::render_query_progress(slow_query.progress, self.loader.queries.is_reading_the_rest(), language, link) }
                 }
                 if self.is_dragging { { landing::render_drop_overlay(language) } }
             </div>
@@ -477,6 +477,7 @@ impl App {
             <OpenStoreScreen key={format!("{}.{}", loaded.token, self.loader.queries.view_generation)} {view}
                 files={self.file_actions(ctx)} verification_progress={self.loader.verification_progress}
                 is_cancelled={self.loader.queries.is_cancelled} dialog={self.dialog}
+                quick_plans={self.loader.queries.quick_plans.clone()}
                 set_dialog={link.callback(AppMsg::SetDialog)}
                 simulate_repair={link.callback(AppMsg::SimulateRepair)} />
         }

@@ -188,6 +188,10 @@ queries! {
         => Answer::Replicas(Result<Box<ReplicaComparison>, Explanation>);
     Plans { is_about_to_start: bool } = if is_about_to_start { Question::PlansNow } else { Question::Plans }
         => Answer::Plans(Result<Vec<Plan>, String>);
+    QuickPlans { is_about_to_start: bool } = Question::QuickPlans { is_now: is_about_to_start }
+        => Answer::QuickPlans(Option<Vec<Plan>>);
+    CompareReplicasQuickly { options: Box<RecoveryOptions> } = Question::QuickCluster(options)
+        => Answer::QuickReplicas(Result<(Box<ReplicaComparison>, bool), Explanation>);
     Repairs = Question::Remedies
         => Answer::Remedies(Result<Vec<Repair>, String>);
 

@@ -4,7 +4,7 @@ use super::crash_reason::CrashReason;
 use super::query_sender::{
     ComparisonWorkerCommand, ComparisonWorkerEvent, QuerySender, QueryWithReplyCallback,
 };
-use super::state::FailureCause;
+use super::state::{FailureCause, PtrEqRc};
 use super::views::widgets::failure;
 use super::worker_link::WorkerEvent;
 use super::workers::{WorkerRole, Workers};
@@ -13,6 +13,7 @@ use gloo::timers::callback::Timeout;
 use std::collections::BTreeMap;
 use storescope::language::Language;
 use storescope::model::Progress;
+use storescope::model::result::plan::Plan;
 use storescope::protocol::{Answer, Question, Response};
 use yew::Callback;
 use yew::html::Scope;
@@ -22,6 +23,8 @@ pub struct PendingQuery {
     role: WorkerRole,
     reply: Callback<Answer>,
     compares_nodes: bool,
+    /// True if the answer will replace a quick one.
+    reads_the_rest: bool,
     /// The timer that marks the query as slow, so that its progress is shown. It is `None` once the
     /// timer has fired.
     slow_timer: Option<Timeout>,
@@ -42,6 +45,9 @@ pub struct QueryDispatcher {
     pub error: Option<FailureCause>,
     /// True if the user has cancelled a slow query, and so terminated the recovery worker.
     pub is_cancelled: bool,
+    /// The quick plans, until the complete ones arrive. They outlast the views, which are recreated
+    /// if the user stops the complete search.
+    pub quick_plans: Option<PtrEqRc<Vec<Plan>>>,
     /// Is part of the views' Yew key.
     pub view_generation: u32,
 }
@@ -55,6 +61,7 @@ impl QueryDispatcher {
             on_comparison_reply: None,
             error: None,
             is_cancelled: false,
+            quick_plans: None,
             view_generation: 0,
         }
     }
@@ -70,7 +77,15 @@ impl QueryDispatcher {
         if !is_input_shown && !self.workers.is_running(role) {
             return;
         }
-        let compares_nodes = matches!(query.question, Question::Cluster(_));
+        let compares_nodes = matches!(
+            query.question,
+            Question::Cluster(_) | Question::QuickCluster(_)
+        );
+        let reads_the_rest = match query.question {
+            Question::Plans | Question::PlansNow => self.quick_plans.is_some(),
+            Question::Cluster(_) => true,
+            _ => false,
+        };
         match self.workers.send_query(role, query.question) {
             Ok(id) => {
                 let link = self.link.clone();
@@ -79,6 +94,7 @@ impl QueryDispatcher {
                     role,
                     reply: query.reply,
                     compares_nodes,
+                    reads_the_rest,
                     slow_timer: Some(Timeout::new(SLOW_QUERY_MS, takes_long)),
                     progress: None,
                 };
@@ -114,6 +130,7 @@ impl QueryDispatcher {
         self.stop_comparison();
         self.error = None;
         self.is_cancelled = false;
+        self.quick_plans = None;
     }
 
     pub fn cancel_recovery(&mut self) {
@@ -133,6 +150,7 @@ impl QueryDispatcher {
 
     pub fn forget_all(&mut self) {
         self.pending.clear();
+        self.quick_plans = None;
     }
 
     /// Forgets the query that a worker has failed to answer.
@@ -162,12 +180,22 @@ impl QueryDispatcher {
         let Some(pending) = self.pending.remove(&id) else {
             return false;
         };
+        match &answer {
+            Answer::QuickPlans(plans) => self.quick_plans = plans.clone().map(PtrEqRc::new),
+            Answer::Plans(_) => self.quick_plans = None,
+            _ => {}
+        }
         pending.reply.emit(answer);
         pending.slow_timer.is_none()
     }
 
     pub fn is_comparing_nodes(&self) -> bool {
         self.pending.values().any(|pending| pending.compares_nodes)
+    }
+
+    /// Returns true while a quick answer is shown, and a worker reads the rest of the log.
+    pub fn is_reading_the_rest(&self) -> bool {
+        self.pending.values().any(|pending| pending.reads_the_rest)
     }
 
     pub fn first_slow_query(&self) -> Option<&PendingQuery> {
@@ -179,7 +207,9 @@ impl QueryDispatcher {
     /// Terminates the workers that have a slow query, because a busy worker cannot receive a
     /// request to cancel.
     pub fn cancel_slow_queries(&mut self) {
-        while let Some(pending) = self.first_slow_query() {
+        let is_slow =
+            |pending: &&PendingQuery| pending.slow_timer.is_none() || pending.reads_the_rest;
+        while let Some(pending) = self.pending.values().find(is_slow) {
             self.terminate(pending.role);
         }
     }

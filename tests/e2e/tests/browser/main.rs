@@ -30,6 +30,7 @@ mod other_engines;
 mod parallel_scan;
 mod picture;
 mod plans;
+mod quick;
 mod recovery;
 mod releases;
 mod report;

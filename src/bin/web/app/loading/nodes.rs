@@ -81,9 +81,10 @@ impl Loader {
 
     /// Returns the cluster if it waits for a comparison on which no worker is working.
     fn stalled_cluster(&self) -> Option<PtrEqRc<Cluster>> {
-        self.cluster
-            .clone()
-            .filter(|cluster| cluster.comparison.is_none() && !self.queries.is_comparing_nodes())
+        let is_awaited =
+            |cluster: &PtrEqRc<Cluster>| cluster.comparison.is_none() || cluster.is_provisional;
+        (self.cluster.clone())
+            .filter(|cluster| is_awaited(cluster) && !self.queries.is_comparing_nodes())
     }
 
     /// Repeats a comparison that a cancelled load has ended.
@@ -100,27 +101,38 @@ impl Loader {
         }
     }
 
+    /// Asks for the quick comparison, or for the complete one if that is provisional.
     fn request_comparison(&self) {
-        if let Some(cluster) = self.cluster.clone().filter(|it| it.comparison.is_none()) {
-            let (link, options) = (self.link.clone(), Box::new(cluster.options.clone()));
-            let on_reply =
-                move |reply| link.send_message(AppMsg::NodesCompared(cluster.clone(), reply));
-            self.queries
-                .sender()
-                .send(query::CompareReplicas { options }, on_reply);
+        let Some(cluster) = self.cluster.clone() else {
+            return;
+        };
+        let (link, sender) = (self.link.clone(), self.queries.sender());
+        let options = Box::new(cluster.options.clone());
+        if cluster.comparison.is_none() {
+            sender.send(query::CompareReplicasQuickly { options }, move |reply| {
+                link.send_message(AppMsg::NodesCompared(cluster.clone(), reply));
+            });
+        } else if cluster.is_provisional && !self.queries.is_comparing_nodes() {
+            sender.send(query::CompareReplicas { options }, move |reply| {
+                let reply = reply.map(|comparison| (comparison, false));
+                link.send_message(AppMsg::NodesCompared(cluster.clone(), reply));
+            });
         }
     }
 
-    /// Keeps the comparison of `cluster`, unless that has been closed.
+    /// Keeps the comparison of `cluster`, unless that has been closed. The flag in the reply is
+    /// true if it is provisional.
     pub fn on_nodes_compared(
         &mut self,
         cluster: &PtrEqRc<Cluster>,
-        reply: Result<Box<ReplicaComparison>, Explanation>,
+        reply: Result<(Box<ReplicaComparison>, bool), Explanation>,
     ) {
         if self.cluster.as_ref() == Some(cluster) {
             let mut compared = Cluster::clone(cluster);
-            compared.comparison = Some(reply.map(|comparison| PtrEqRc(comparison.into())));
+            compared.is_provisional = matches!(reply, Ok((_, true)));
+            compared.comparison = Some(reply.map(|(comparison, _)| PtrEqRc(comparison.into())));
             self.cluster = Some(PtrEqRc::new(compared));
+            self.request_comparison();
         }
     }
 
@@ -135,11 +147,14 @@ impl Loader {
         self.request_comparison();
     }
 
-    /// Cancels the slow queries, and with them an unfinished comparison.
+    /// Cancels the slow queries, and with them an unfinished comparison. A quick one stays.
     pub fn cancel_queries(&mut self) {
         self.queries.cancel_slow_queries();
         self.queries.is_cancelled = !self.queries.workers.is_running(WorkerRole::Recover);
         self.queries.recreate_views();
+        if let Some(cluster) = self.cluster.as_mut().filter(|it| it.is_provisional) {
+            Rc::make_mut(&mut cluster.0).is_provisional = false;
+        }
         if let Some(cluster) = self.cluster.clone().filter(|it| it.comparison.is_none()) {
             self.on_nodes_compared(&cluster, Err(Explanation::new("cancelled", facts! {})));
         }

@@ -258,6 +258,7 @@ impl Loader {
         let partial = self.partial_outcome.take();
         self.queries.stop_comparison();
         self.queries.terminate(WorkerRole::Inspect);
+        self.queries.quick_plans = None;
         self.repeat_queries();
         self.update_loaded_store(|provisional| partial.finish_like(provisional, overview))
     }
@@ -326,7 +327,8 @@ impl Loader {
         let (Screen::Recovery(loaded), None) = (&self.screen, &self.load) else {
             return None;
         };
-        let is_small = loaded.outcome.ledger.total.bytes <= LARGE_LOG_BYTES;
+        let is_small = loaded.outcome.ledger.total.bytes <= LARGE_LOG_BYTES
+            && !self.queries.is_reading_the_rest();
         self.queries
             .first_slow_query()
             .filter(|_| !is_small || !matches!(router.route().view, View::Recovery | View::Result))

@@ -41,6 +41,8 @@ pub struct BackgroundSimulationQueue {
     /// The finished comparisons, by full release name.
     pub by_release: BTreeMap<String, ComparisonResult>,
     pub plans: Option<Result<PtrEqRc<Vec<Plan>>, String>>,
+    /// True if the `plans` leave out the old files of a large log.
+    pub is_quick: bool,
     /// The generated scripts and their download URLs, by plan index.
     pub scripts: BTreeMap<usize, Result<PtrEqRc<(Script, String)>, String>>,
     /// The download URLs of repaired stores, by plan index. They become invalid when the worker
@@ -67,6 +69,8 @@ pub enum BackgroundJob {
     Release(String),
     /// Searches for repair plans that lose fewer messages than an unrepaired startup.
     Plans,
+    /// Does that without the old files of a large log, for an answer in the meantime.
+    QuickPlans,
     /// Generates the shell script that carries out the repair plan with this index.
     Script(usize),
     /// Builds an archive of the store as the repair plan with this index leaves it.
@@ -82,6 +86,7 @@ pub enum BackgroundJobResult {
     ReleaseGroups(Vec<Vec<String>>),
     Release(String, ComparisonResult),
     Plans(Result<PtrEqRc<Vec<Plan>>, String>),
+    QuickPlans(Option<PtrEqRc<Vec<Plan>>>),
     Script(usize, Result<PtrEqRc<(Script, String)>, String>),
     Archive(usize, Result<String, String>),
     Repairs(Result<PtrEqRc<Vec<Repair>>, String>),
@@ -108,12 +113,20 @@ impl<'a> ReleaseGroup<'a> {
 struct MissingPlan;
 
 impl BackgroundSimulationQueue {
-    /// Creates the state with no jobs and no results.
-    pub fn idle(is_stopped: bool) -> Self {
+    /// Creates the state with no jobs. If the user has stopped them, it keeps the `quick_plans`.
+    pub fn idle(is_stopped: bool, quick_plans: Option<PtrEqRc<Vec<Plan>>>) -> Self {
+        let plans = quick_plans.filter(|_| is_stopped).map(Ok);
         Self {
             is_stopped,
+            is_quick: plans.is_some(),
+            plans,
             ..Self::default()
         }
+    }
+
+    /// Returns true while the quick plans are shown, and the complete ones are being searched.
+    pub fn is_provisional(&self) -> bool {
+        self.is_quick && self.is_pending(&BackgroundJob::Plans)
     }
 
     /// Returns true if the store is small enough that its recovery is simulated for all other
@@ -189,7 +202,16 @@ impl BackgroundSimulationQueue {
             BackgroundJobResult::Release(release, comparison) => {
                 self.by_release.insert(release, comparison);
             }
-            BackgroundJobResult::Plans(plans) => self.plans = Some(plans),
+            BackgroundJobResult::Plans(plans) => {
+                (self.plans, self.is_quick) = (Some(plans), false);
+                // These may have been built from the quick plans.
+                self.scripts.clear();
+                self.archives.clear();
+            }
+            BackgroundJobResult::QuickPlans(plans) => {
+                self.is_quick = plans.is_some();
+                self.plans = plans.map(Ok);
+            }
             BackgroundJobResult::Script(plan_index, script) => {
                 self.scripts.insert(plan_index, script);
             }
@@ -208,7 +230,7 @@ impl BackgroundSimulationQueue {
             Some(BackgroundJob::Release(release)) => {
                 self.by_release.insert(release, Err(error));
             }
-            Some(BackgroundJob::Plans) => self.plans = Some(Err(error)),
+            Some(BackgroundJob::Plans | BackgroundJob::QuickPlans) => self.plans = Some(Err(error)),
             Some(BackgroundJob::Archive(plan)) => {
                 self.archives.insert(plan, Err(error));
             }
@@ -269,6 +291,7 @@ impl BackgroundSimulationQueue {
                 });
             }
             BackgroundJob::Plans => request_repair_plans(props, on_event.clone()),
+            BackgroundJob::QuickPlans => request_quick_plans(props, on_event.clone()),
             BackgroundJob::Script(plan_index) => {
                 let query = script_query(plans?, plan_index, props.language).ok_or(MissingPlan)?;
                 worker.send(query, on_event, move |reply| {
@@ -373,6 +396,18 @@ fn request_repair_plans(
             let result = BackgroundJobResult::Plans(reply.map(PtrEqRc::new));
             on_event.emit(ComparisonWorkerEvent::Finished(Some(result)));
         });
+}
+
+fn request_quick_plans(
+    props: &ViewProps,
+    on_event: Callback<ComparisonWorkerEvent<BackgroundJobResult>>,
+) {
+    let is_about_to_start = props.loaded.is_users_live_store();
+    let query = query::QuickPlans { is_about_to_start };
+    props.queries.send(query, move |reply| {
+        let result = BackgroundJobResult::QuickPlans(reply.map(PtrEqRc::new));
+        on_event.emit(ComparisonWorkerEvent::Finished(Some(result)));
+    });
 }
 
 fn share_comparison(reply: Result<Box<RecoveryComparison>, String>) -> ComparisonResult {

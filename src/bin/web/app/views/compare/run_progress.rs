@@ -41,7 +41,7 @@ pub fn render_run_progress(props: &BackgroundRunProps) -> Html {
             <span class="quiet" role="status">{ progress_text(job, props) }</span>
             // The search for repair plans needs no stop button here. It is an ordinary query, so it
             // gets the cancel button for slow queries.
-            if *job != BackgroundJob::Plans {
+            if !matches!(job, BackgroundJob::Plans | BackgroundJob::QuickPlans) {
                 <button class="small" id="beside-stop" onclick={stop}>
                     { props.view.language.text(keys::BESIDE_STOP) }
                 </button>
@@ -57,7 +57,9 @@ fn progress_text(job: &BackgroundJob, props: &BackgroundRunProps) -> String {
     } = &props.view;
     let (plain_key, progress_key) = match job {
         BackgroundJob::ReleaseGroups => return language.text(keys::BESIDE_FINDING).to_owned(),
-        BackgroundJob::Plans => (keys::PLANS_RUNNING, keys::PLANS_RUNNING_OF),
+        BackgroundJob::Plans | BackgroundJob::QuickPlans => {
+            (keys::PLANS_RUNNING, keys::PLANS_RUNNING_OF)
+        }
         BackgroundJob::Repairs | BackgroundJob::WhatIf(_) => {
             (keys::BY_HAND_RUNNING, keys::BY_HAND_RUNNING_OF)
         }

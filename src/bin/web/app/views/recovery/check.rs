@@ -2,17 +2,16 @@
 //! it finds goes into the list of problems.
 
 use super::server_log::ServerLogComparison;
-use super::skipped_check::{SkippedValidationCard, skips_validation, startup_verdict};
+use super::skipped_check::{SkippedValidationCard, skips_validation};
 use crate::app::query;
 use crate::app::state::PtrEqRc;
 use crate::app::views::ViewProps;
 use crate::app::views::sentence::render_sentence;
-use storescope::facts;
 use storescope::language::keys;
 use storescope::model::result::basis::{Basis, PremiseState};
 use storescope::model::result::check_report::CheckReport;
 use storescope::model::result::claim::ClaimState;
-use storescope::model::result::outcome::{EndKind, LARGE_LOG_BYTES};
+use storescope::model::result::outcome::LARGE_LOG_BYTES;
 use storescope::view_model::navigation::route::View;
 use storescope::view_model::problems::{describe_claims, describe_extent};
 use storescope::view_model::summary::Summary;
@@ -21,20 +20,20 @@ use yew::prelude::*;
 /// The check that reads every byte of the store.
 pub struct FullCheck {
     pub report: Option<PtrEqRc<CheckReport>>,
-    is_started: UseStateHandle<bool>,
 }
 
-/// Checks the store once that `is_wanted`, or if the startup itself verifies nothing. A large log
-/// waits for its button.
+/// Checks the store once Check `is_shown`. A small one is also checked for the details of a
+/// problem, and if the startup itself verifies nothing. The advice has read all of a large log, and
+/// a second pass that starts unasked would start again after the user has cancelled it.
 #[hook]
-pub fn use_full_check(view: &ViewProps, is_wanted: bool) -> FullCheck {
+pub fn use_full_check(view: &ViewProps, is_shown: bool, has_open_problem: bool) -> FullCheck {
     let (report, is_started) = (use_state(|| None), use_state_eq(|| false));
     let outcome = &view.loaded.outcome;
-    let starts_itself =
-        (is_wanted || skips_validation(outcome)) && outcome.ledger.total.bytes <= LARGE_LOG_BYTES;
+    let is_small = outcome.ledger.total.bytes <= LARGE_LOG_BYTES;
+    let is_wanted = is_shown || is_small && (has_open_problem || skips_validation(outcome));
     let (queries, set_report, set_started) =
         (view.queries.clone(), report.setter(), is_started.setter());
-    use_effect_with(*is_started || starts_itself, move |&starts| {
+    use_effect_with(*is_started || is_wanted, move |&starts| {
         if starts {
             set_started.set(true);
             queries.send(query::Check, move |report| {
@@ -44,7 +43,6 @@ pub fn use_full_check(view: &ViewProps, is_wanted: bool) -> FullCheck {
     });
     FullCheck {
         report: (*report).clone(),
-        is_started,
     }
 }
 
@@ -72,39 +70,18 @@ pub fn render_check(view: &ViewProps, summary: Option<&Summary>, check: &FullChe
     }
 }
 
-/// Says outside Check that the list of problems may be incomplete, because the full check waits for
-/// its button or could not read a file.
-pub fn render_reminder(
-    view: &ViewProps,
-    check: &FullCheck,
-    has_open_problem: bool,
-) -> Option<Html> {
-    let outcome = &view.loaded.outcome;
-    let is_unverified = skips_validation(outcome) && outcome.end.kind == EndKind::Started;
-    let applies = match &check.report {
-        Some(report) => report.unread.is_some() || outcome.ledger.total.bytes > LARGE_LOG_BYTES,
-        None => outcome.ledger.total.bytes > LARGE_LOG_BYTES && (is_unverified || has_open_problem),
-    };
-    (applies && view.loaded.has_file_contents()).then(|| {
-        html! {
-            <div class="notice" id="check-reminder">
-                if check.report.is_none() {
-                    <p>
-                        if is_unverified { { render_sentence(&startup_verdict(view)) }{ " " } }
-                        { view.language.text(keys::CHECK_MAY_FIND_MORE) }
-                    </p>
-                }
-                { render_extent(view, check) }
-            </div>
-        }
+/// Says outside Check that the list of problems may be incomplete, because the full check could not
+/// read a file.
+pub fn render_reminder(view: &ViewProps, check: &FullCheck) -> Option<Html> {
+    check.report.as_ref()?.unread.as_ref()?;
+    view.loaded.has_file_contents().then(|| {
+        html! { <div class="notice" id="check-reminder">{ render_extent(view, check) }</div> }
     })
 }
 
-/// Says how much the full check has read, or offers to start it.
+/// Says how much the full check has read.
 fn render_extent(view: &ViewProps, check: &FullCheck) -> Html {
     let language = view.language;
-    let start = check.is_started.setter();
-    let size = facts! { bytes = view.loaded.outcome.ledger.total.bytes };
     html! {
         <p role="status">
             if let Some(report) = &check.report {
@@ -113,12 +90,8 @@ fn render_extent(view: &ViewProps, check: &FullCheck) -> Html {
                 if let Some(error) = &report.unread {
                     { " " }<span class="problem-inline" role="alert">{ error.to_string() }</span>
                 }
-            } else if *check.is_started {
-                { language.text(keys::CHECK_RUNNING) }
             } else {
-                <button id="check-all" onclick={move |_| start.set(true)}>
-                    { language.plain(keys::SELF_CHECK_CHECK, &size) }
-                </button>
+                { language.text(keys::CHECK_RUNNING) }
             }
         </p>
     }

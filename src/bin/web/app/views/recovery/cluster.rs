@@ -6,7 +6,7 @@ use super::super::widgets::svg::{DiagramInteraction, render_diagram};
 use super::super::widgets::width_observer::use_width;
 use super::super::{ViewProps, sentence};
 use super::problems::Problems;
-use super::{assumptions, steps};
+use super::{assumptions, steps, verdict};
 use crate::app::cluster::Cluster;
 use crate::app::state::PtrEqRc;
 use storescope::contents::replicas::ReplicaComparison;
@@ -54,13 +54,20 @@ pub(super) fn advice_for_node(view: &ViewProps) -> Option<Summary> {
 /// Renders the headline and the steps of [`advice_for_node`].
 pub(super) fn render_advice(view: &ViewProps, advice: &Summary) -> (Html, Html) {
     let steps = ClusterProps::of(view).map(|props| render_steps(advice, &props));
-    (render_headline(advice), steps.unwrap_or_default())
+    let is_provisional = view.cluster.as_ref().is_some_and(|it| it.is_provisional);
+    (
+        render_headline(advice, is_provisional, view.language),
+        steps.unwrap_or_default(),
+    )
 }
 
-fn render_headline(advice: &Summary) -> Html {
+fn render_headline(advice: &Summary, is_provisional: bool, language: Language) -> Html {
     html! {
         <header id="advice" class={format!("headline of-cluster bold-action verdict-{}", advice.tone.id())} data-action={advice.action.as_str()}>
-            <h1 id="verdict">{ sentence::render_sentence(&advice.headline) }</h1>
+            <h1 id="verdict">
+                { is_provisional.then(|| verdict::render_provisional_mark(language)) }
+                { sentence::render_sentence(&advice.headline) }
+            </h1>
         </header>
     }
 }
@@ -137,7 +144,7 @@ pub fn ClusterRecovery(props: &ClusterProps) -> Html {
     html! {
         <div class="recovery" id="replicas" data-action={summary.action.as_str()}>
             <div class="main-column">
-                { render_headline(&summary) }
+                { render_headline(&summary, props.cluster.is_provisional, props.language) }
                 <div class="assumptions">
                     <span class="quiet">{ language.text(keys::ASSUMES_LABEL) }</span>
                     { props.version.clone() }

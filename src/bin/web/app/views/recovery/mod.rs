@@ -51,7 +51,7 @@ fn StoreRecovery(view: &ViewProps) -> Html {
     let summary = advice.as_ref().as_ref();
     let shows_check = view.route.view == View::Check;
     let selected = selected_problem(view, summary);
-    let check = check::use_full_check(view, shows_check || selected.is_some());
+    let check = check::use_full_check(view, shows_check, selected.is_some());
     let findings = use_memo((sources, check.report.clone()), |_| {
         let checked = check
             .report
@@ -105,7 +105,7 @@ fn StoreRecovery(view: &ViewProps) -> Html {
             || selected.is_some(),
         footer: html! {
             <>
-                if !shows_check { { check::render_reminder(view, &check, selected.is_some()) } }
+                if !shows_check { { check::render_reminder(view, &check) } }
                 { summary.and_then(|_| wanted_input::render_request(view)) }
                 { render_links(view) }
             </>

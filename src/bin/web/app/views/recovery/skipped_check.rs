@@ -143,7 +143,7 @@ pub fn skips_validation(outcome: &Outcome) -> bool {
 }
 
 /// Says how many bytes startup leaves unchecked, or how startup ends if the broker does not start.
-pub fn startup_verdict(props: &ViewProps) -> Sentence {
+fn startup_verdict(props: &ViewProps) -> Sentence {
     let ViewProps {
         loaded, language, ..
     } = props;

@@ -88,6 +88,11 @@ fn headline_without_advice(view: &ViewProps) -> Sentence {
     }
 }
 
+/// Begins a headline that the rest of the log can still change.
+pub(super) fn render_provisional_mark(language: Language) -> Html {
+    html! { <span id="provisional-advice">{ language.text(keys::UNREAD_PROVISIONAL) }</span> }
+}
+
 pub(super) fn render_verdict(view: &ViewProps, summary: Option<&Summary>) -> Html {
     let Some(summary) = summary else {
         let headline = sentence::render_sentence(&headline_without_advice(view));
@@ -102,7 +107,10 @@ pub(super) fn render_verdict(view: &ViewProps, summary: Option<&Summary>) -> Htm
     html! {
         <header id="advice" class={classes!("headline", format!("verdict-{}", summary.tone.id()), lead.is_empty().then_some("bold-action"))}
                 data-action={summary.action.as_str()}>
-            <h1 id="verdict"><span class="action">{ lead }</span>{ sentence::render_sentence(&rest) }</h1>
+            <h1 id="verdict">
+                { view.background.is_provisional().then(|| render_provisional_mark(view.language)) }
+                <span class="action">{ lead }</span>{ sentence::render_sentence(&rest) }
+            </h1>
         </header>
     }
 }

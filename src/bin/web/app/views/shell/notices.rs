@@ -33,6 +33,20 @@ pub fn render_notices(view: &ViewProps, verification_progress: Option<(u64, u64)
     }
 }
 
+/// Offers to read the rest of the log, if the user has stopped with the quick answer.
+pub fn render_quick_notice(view: &ViewProps, onclick: Callback<MouseEvent>) -> Html {
+    html! {
+        if view.background.is_quick && !view.background.is_provisional() {
+            <div class="notice" id="quick-answer" role="note">
+                <p>{ view.language.text(keys::UNREAD_STOPPED) }</p>
+                <button class="small" id="read-rest" {onclick}>
+                    { view.language.text(keys::UNREAD_RESUME) }
+                </button>
+            </div>
+        }
+    }
+}
+
 /// Says that a view shows the files after the repair, if it does.
 pub fn render_repaired_notice(view: &ViewProps) -> Option<Html> {
     view.unrepaired.as_ref()?;

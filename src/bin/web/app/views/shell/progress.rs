@@ -66,13 +66,20 @@ fn describe_stage(stage: LoadStage, language: Language) -> String {
     }
 }
 
-/// Renders the progress of a slow query, on top of the open store.
+/// Renders the progress of a slow query, on top of the open store. If the query
+/// `reads_the_rest` after a quick answer, the button keeps that answer.
 pub fn render_query_progress(
     so_far: Option<Progress>,
+    reads_the_rest: bool,
     language: Language,
     link: &Scope<App>,
 ) -> Html {
-    let title = language.text(keys::WORK_ANSWERING);
+    let (title, stop) = if reads_the_rest {
+        (keys::UNREAD_READING, keys::UNREAD_STOP)
+    } else {
+        (keys::WORK_ANSWERING, keys::ACTION_CANCEL)
+    };
+    let title = language.text(title);
     html! {
         <section id="answering" class="card trouble answering" aria-label={title}>
             <p>{ title }</p>
@@ -85,7 +92,7 @@ pub fn render_query_progress(
                 <progress />
             }
             <button id="give-up" onclick={link.callback(|_| AppMsg::CancelQueries)}>
-                { language.text(keys::ACTION_CANCEL) }
+                { language.text(stop) }
             </button>
         </section>
     }

@@ -6,7 +6,7 @@ use super::export_messages;
 use super::help::{self, render_shortcuts_dialog};
 use super::inventory::{self, FileActions};
 use super::node_menu::render_node_notice;
-use super::notices::{render_notices, render_repaired_notice};
+use super::notices::{render_notices, render_quick_notice, render_repaired_notice};
 use super::palette::{self, CommandPalette};
 use super::settings::SettingsDialog;
 use super::tabs::render_view_tabs;
@@ -37,6 +37,8 @@ use gloo::timers::callback::Timeout;
 use storescope::contents::consumer_offsets::ConsumerOffsets;
 use storescope::facts;
 use storescope::language::{Language, keys};
+use storescope::model::result::outcome::LARGE_LOG_BYTES;
+use storescope::model::result::plan::Plan;
 use storescope::view_model::diagram::tracks::axis;
 use storescope::view_model::layout::timeline;
 use storescope::view_model::navigation::palette::{
@@ -58,6 +60,8 @@ pub struct OpenStoreScreenProps {
     /// True if the user has cancelled the recovery worker. Background jobs, such as the search for
     /// repair plans, then start only on request.
     pub is_cancelled: bool,
+    /// The plans that stay if the user has cancelled the search in the rest of the log.
+    pub quick_plans: Option<PtrEqRc<Vec<Plan>>>,
     pub dialog: Option<Dialog>,
     pub set_dialog: Callback<Option<Dialog>>,
     pub simulate_repair: Callback<Callback<RepairedStore>>,
@@ -167,7 +171,10 @@ impl Component for OpenStoreScreen {
             focus_before_dialog: None,
             action_after_dialog: None,
             toast: None,
-            background: BackgroundSimulationQueue::idle(ctx.props().is_cancelled),
+            background: BackgroundSimulationQueue::idle(
+                ctx.props().is_cancelled,
+                ctx.props().quick_plans.clone(),
+            ),
             progress: None,
             has_requested_offsets: false,
             consumer_offsets: None,
@@ -305,6 +312,7 @@ impl Component for OpenStoreScreen {
             <>
                 <main class="workbench" data-shown={current_view.id()}>
                     { render_notices(&props, *verification_progress) }
+                    { render_quick_notice(&props, ctx.link().callback(|_| Msg::Background(BackgroundRunMsg::Enqueue(BackgroundJob::Plans)))) }
                     { inventory::render_inventory_notice(&props, files) }
                     { render_node_notice(&ctx.props().view, self.is_alone, ctx.link().callback(|_| Msg::ToggleAlone)) }
                     { render_repaired_notice(&shown) }
@@ -341,6 +349,7 @@ fn schedule_background_jobs(ctx: &Context<OpenStoreScreen>) -> Option<Timeout> {
     let link = ctx.link().clone();
     let is_unmodified = loaded.options.has_no_store_edits();
     let has_files = loaded.has_file_contents();
+    let is_large = loaded.outcome.ledger.total.bytes > LARGE_LOG_BYTES;
     let is_small = BackgroundSimulationQueue::should_auto_compare_releases(loaded);
     Some(crate::app::pending::timeout(
         BACKGROUND_DELAY_MS,
@@ -352,6 +361,9 @@ fn schedule_background_jobs(ctx: &Context<OpenStoreScreen>) -> Option<Timeout> {
             // The recommended action depends on the repair plans, so they are simulated for a store
             // of any size.
             if is_unmodified {
+                if is_large {
+                    enqueue(BackgroundJob::QuickPlans);
+                }
                 enqueue(BackgroundJob::Plans);
             }
             if is_small && has_files {
@@ -381,7 +393,12 @@ impl OpenStoreScreen {
         let on_event = ctx
             .link()
             .callback(|event| Msg::Background(BackgroundRunMsg::Worker(event)));
+        let was_quick = self.background.is_quick;
         let has_changed = self.background.update(msg, &ctx.props().view, on_event);
+        if was_quick && !self.background.is_quick {
+            // The complete plans can advise another repair.
+            (self.repaired, self.has_requested_repaired) = (None, false);
+        }
         let shows_progress = matches!(ctx.props().view.route.view, View::Releases | View::Plans);
         has_changed || shows_progress
     }

@@ -19,7 +19,6 @@ use storescope::contents::loss_table::{LossFilter, LostRows, LostTopic};
 use storescope::facts;
 use storescope::language::{Language, keys, numbers};
 use storescope::model::result::losses::{Loss, LossCount};
-use storescope::model::result::outcome::LARGE_LOG_BYTES;
 use storescope::model::result::plan::LossTotals;
 use storescope::model::result::plan::Plan;
 use storescope::report::loss_export::ExportFormat;
@@ -33,8 +32,6 @@ use yew::prelude::*;
 
 /// A user action or a worker reply.
 pub enum Msg {
-    /// The user has asked to scan a log that is too large to scan automatically.
-    StartScan,
     RowsLoaded {
         /// Identifies the filter that the rows belong to, so that stale replies are ignored.
         search_id: u32,
@@ -63,8 +60,6 @@ pub enum DownloadState {
 /// The rows of the list of messages while its filter has `is:lost`.
 pub struct LostMessages {
     parsed_filter: ParsedLossFilter,
-    /// True if the log is scanned for lost messages, either automatically or on request.
-    is_scan_enabled: bool,
     read_error: Option<ReadError>,
     /// The topics that lose the most messages.
     topics: Vec<LostTopic>,
@@ -97,11 +92,8 @@ impl Component for LostMessages {
     type Properties = ViewProps;
 
     fn create(ctx: &Context<Self>) -> Self {
-        let outcome = &ctx.props().loaded.outcome;
         let mut view = Self {
             parsed_filter: ParsedLossFilter::default(),
-            is_scan_enabled: outcome.ledger.total.bytes <= LARGE_LOG_BYTES
-                || ctx.props().loaded.summary.capsule.is_some() && outcome.losses.is_some(),
             read_error: None,
             topics: Vec::new(),
             search_id: 0,
@@ -133,10 +125,6 @@ impl Component for LostMessages {
     /// Applies a message, and returns true if the view must be rendered again.
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         match msg {
-            Msg::StartScan => {
-                self.is_scan_enabled = true;
-                self.apply_filter(ctx);
-            }
             Msg::RowsLoaded { search_id, .. } | Msg::TopicsLoaded(search_id, _)
                 if search_id != self.search_id =>
             {
@@ -178,7 +166,7 @@ impl Component for LostMessages {
                     { render_steps_switch(props) }
                     { count.map(|count| render_totals(&count, props)) }
                 </div>
-                if let Some(count) = count.filter(|_| self.is_scan_enabled) {
+                if let Some(count) = count {
                     { self.render_toolbar(count, ctx) }
                     if let Some(error) = &self.read_error {
                         <p class="say problem-inline" role="alert">
@@ -229,7 +217,7 @@ impl LostMessages {
         self.cached_rows = RowCache::default();
     }
 
-    /// Renders the reason why there is no list, or the button that starts the scan.
+    /// Renders the reason why there is no list.
     fn render_scan_status(&self, ctx: &Context<Self>) -> Html {
         let ViewProps {
             loaded, language, ..
@@ -243,16 +231,8 @@ impl LostMessages {
             let reason = losses::describe_totals(None, &outcome.broker, *language);
             return sentence::render_sentence(&reason);
         }
-        if self.is_scan_enabled {
-            return html! {
-                <span class="quiet" role="status">{ language.text(keys::LOSSES_COUNTING) }</span>
-            };
-        }
-        let log_size = facts! { bytes = outcome.ledger.total.bytes };
         html! {
-            <button id="losses-read" onclick={ctx.link().callback(|_| Msg::StartScan)}>
-                { language.plain(keys::LOSSES_READ, &log_size) }
-            </button>
+            <span class="quiet" role="status">{ language.text(keys::LOSSES_COUNTING) }</span>
         }
     }
 
@@ -263,17 +243,15 @@ impl LostMessages {
         self.search_id = self.search_id.wrapping_add(1);
         self.selected_row = None;
         self.cached_rows = RowCache::default();
-        if self.is_scan_enabled {
-            let count = self.scroll.visible_rows(ASSUMED_ROWS).count;
-            self.request_rows(ctx, 0, count);
-            let search_id = self.search_id;
-            // An error is ignored here, because the query for the rows reports it too.
-            send_query(ctx, of_list(query::LostTopics, props), move |topics| {
-                topics
-                    .ok()
-                    .map(|topics| Msg::TopicsLoaded(search_id, topics))
-            });
-        }
+        let count = self.scroll.visible_rows(ASSUMED_ROWS).count;
+        self.request_rows(ctx, 0, count);
+        let search_id = self.search_id;
+        // An error is ignored here, because the query for the rows reports it too.
+        send_query(ctx, of_list(query::LostTopics, props), move |topics| {
+            topics
+                .ok()
+                .map(|topics| Msg::TopicsLoaded(search_id, topics))
+        });
     }
 
     /// Returns false if the table lists only internal and aborted records.
