@@ -1,5 +1,6 @@
 #!/bin/sh
 # Succeeds once a node other than STORESCOPE_NODE leads every partition in STORESCOPE_LOGS.
+# A partition in STORESCOPE_INTACT_LOGS needs no leader if this node is its only replica.
 #
 # Usage: kafka.sh BOOTSTRAP_SERVERS [--command-config FILE]
 #   storescope guard --check-replicas 'kafka.sh a:9092,b:9092,c:9092' -- BROKER_COMMAND
@@ -39,29 +40,57 @@ require_other() {
     esac
 }
 
-partitions='' topics='' patterns=''
+partitions=''
 for log in $STORESCOPE_LOGS; do
     if [ "$log" = __cluster_metadata-0 ]; then
         # Only the quorum's leader answers this request.
         ask "the leader of $log" kafka-metadata-quorum "$@" describe --status
         require_other "$log" "$(printf '%s\n' "$answer" | awk '$1 == "LeaderId:" { print $2 }')"
     else
-        # The tools take regular expressions.
-        topic=$(printf '%s\n' "${log%-*}" | sed 's/\./[.]/g')
-        partitions="$partitions $log" topics="$topics|$topic" patterns="$patterns,$topic:${log##*-}"
+        partitions="$partitions $log"
     fi
 done
 [ -n "$partitions" ] || exit 0
 
-ask "$1" kafka-topics "$@" --describe --topic "${topics#|}"
-for log in $partitions; do
-    require_other "$log" "$(printf '%s\n' "$answer" |
-        awk -v name="$log" '$3 == "Partition:" && $2 "-" $4 == name { print $6 }')"
-done
+# Prints its arguments as the regular expressions that the tools take, edited by a script of sed.
+patterns() {
+    script=$1 separator=$2
+    shift 2
+    printf '%s\n' "$@" | sed -e 's/\./[.]/g' -e "$script" |
+        awk -v separator="$separator" '!seen[$0]++ { printf "%s%s", (n++ ? separator : ""), $0 }'
+}
+
+# shellcheck disable=SC2086 # The names have no spaces, and `set -f` prevents globbing.
+ask "$1" kafka-topics "$@" --describe --topic "$(patterns 's/-[0-9]*$//' '|' $partitions)"
+# Each line is a partition that needs a leader, and that leader.
+leaders=$(printf '%s\n' "$answer" | PARTITIONS=$partitions awk '
+    $3 == "Partition:" { leader[$2 "-" $4] = $6; replicas[$2 "-" $4] = $8 }
+    END {
+        for (i = split(ENVIRON["STORESCOPE_INTACT_LOGS"], names, " "); i > 0; i--) intact[names[i]] = 1
+        count = split(ENVIRON["PARTITIONS"], names, " ")
+        for (i = 1; i <= count; i++) {
+            name = names[i]
+            is_only_replica = (name in replicas) && replicas[name] "" == ENVIRON["STORESCOPE_NODE"] ""
+            if (!(is_only_replica && (name in intact))) print name, leader[name]
+        }
+    }') || fail "awk has failed"
+[ -n "$leaders" ] || exit 0
+partitions=''
+while read -r log leader; do
+    require_other "$log" "$leader"
+    partitions="$partitions $log"
+done <<END
+$leaders
+END
 
 # The metadata names a dead leader until its session expires, but only a live one returns an offset.
-ask "a leader of$partitions" kafka-get-offsets "$@" --topic-partitions "${patterns#,}"
-for log in $partitions; do
-    printf '%s\n' "$answer" | cut -d : -f 1,2 | grep -qxF -e "${log%-*}:${log##*-}" ||
-        fail "no answer from the leader of $log"
-done
+# shellcheck disable=SC2086
+ask "the leaders" kafka-get-offsets "$@" \
+    --topic-partitions "$(patterns 's/-\([0-9]*\)$/:\1/' , $partitions)"
+silent=$(printf '%s\n' "$answer" | PARTITIONS=$partitions awk -F : '
+    { answered[$1 "-" $2] = 1 }
+    END {
+        count = split(ENVIRON["PARTITIONS"], names, " ")
+        for (i = 1; i <= count; i++) if (!(names[i] in answered)) { print names[i]; exit }
+    }') || fail "awk has failed"
+[ -z "$silent" ] || fail "no answer from the leader of $silent"
