@@ -105,11 +105,21 @@ impl UnseenLoss {
     /// Ends the wait for each log whose only fault is the write that a killed process did not
     /// finish. This node never acknowledged that write, so it may be elected without it.
     pub fn excuse_torn_writes(&self, verdict: &mut GuardVerdict, outcome: &Outcome) {
-        if self.cause != UnseenCause::VolumeMayHaveMoved || outcome.counts.queue_entries_cut > 0 {
+        let has_lost_more =
+            outcome.counts.queue_entries_cut > 0 || outcome.ledger.cut_readable.bytes > 0;
+        if self.cause != UnseenCause::VolumeMayHaveMoved
+            || has_lost_more
+            || verdict.expired_messages_as_leader() > 0
+        {
             return;
         }
         let is_torn = |problem: &Problem| {
             problem.cause.damage == Some(DamageKind::TornWrite) && !problem.breaks_claim
+        };
+        let is_below_watermark = |log: &String| {
+            let mut partitions = outcome.partitions.iter();
+            partitions
+                .any(|fate| fate.name == *log && fate.log_end.after < fate.high_watermark.before)
         };
         let problems = verdict.plan.problems.iter().flatten();
         let faults = problems.filter(|problem| problem.origin <= Origin::Suspected);
@@ -118,6 +128,8 @@ impl UnseenLoss {
             let mut logs = problems.iter().filter_map(|problem| problem.log(outcome));
             logs.any(|own| own.as_str() == log)
         };
-        (verdict.awaited_logs).retain(|log| !concerns(&torn, log) || concerns(&others, log));
+        (verdict.awaited_logs).retain(|log| {
+            !concerns(&torn, log) || concerns(&others, log) || is_below_watermark(log)
+        });
     }
 }

@@ -231,18 +231,10 @@ pub fn parse(arguments: Vec<OsString>) -> Result<ParseResult, String> {
             arguments.extend((!broker_command.is_empty()).then(|| "--".into()));
             return parse([arguments, broker_command].concat());
         }
-        let is_checker = spec.command == Command::Guard && matches.contains_id(flags::READER);
-        if is_checker {
+        if spec.command == Command::Guard && matches.contains_id(flags::READER) {
             exit_with_parent();
         }
-        let mut args = match build_args(spec, matches, is_checker) {
-            Err(reason) if is_checker => {
-                let mut args = build_args(spec, matches, false)?;
-                args.guard.version_error = Some(reason);
-                args
-            }
-            built => built?,
-        };
+        let mut args = build_args(spec, matches)?;
         let is_idle = args.paths.is_empty() && args.guard.settings_file.is_none();
         if spec.command == Command::Guard && is_idle && broker_command.is_empty() {
             return Err("guard needs the broker's command after --, a PATH or --conf".to_owned());
@@ -403,24 +395,16 @@ impl<'a> GivenOptions<'a> {
 
 /// Validates the arguments of one command, reads the files that its options name, and queues a note
 /// for each option that has no effect. The error is a message about an invalid value.
-fn build_args(
-    spec: &CommandSpec,
-    matches: &ArgMatches,
-    guard_reads_version: bool,
-) -> Result<Args, String> {
+fn build_args(spec: &CommandSpec, matches: &ArgMatches) -> Result<Args, String> {
     let mut given = GivenOptions(options_in_argument_order(matches));
     let guard = match spec.command {
         Command::Guard => GuardOptions::parse(|name| given.values(name))?,
         _ => GuardOptions::default(),
     };
-    // An unknown version or an unreadable settings file must not keep the broker from starting, so
-    // only the child process of `guard` reads them.
     let store_options = store_option_arguments(&given.0);
+    // Reading a file can hang, so only the child process of `guard` reads the settings.
     if spec.command == Command::Guard {
-        (given.0).retain(|(name, _)| match *name {
-            flags::BROKER => guard_reads_version,
-            name => name != flags::CONF,
-        });
+        given.0.retain(|(name, _)| *name != flags::CONF);
     }
     if given.has(flags::WITH) && spec.command != Command::Compare {
         return Err("--with is for compare".to_owned());

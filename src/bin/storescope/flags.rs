@@ -45,6 +45,7 @@ pub const SPEED: &str = "speed";
 pub const STATE: &str = "state";
 pub const STORE: &str = "store";
 pub const TIMEOUT: &str = "timeout";
+pub const UNDECIDED: &str = "undecided";
 pub const UNDO: &str = "undo";
 pub const USER: &str = "user";
 pub const USER_MESSAGES: &str = "user-messages";

@@ -182,6 +182,7 @@ an error.",
             flags::SAVE,
             flags::CHECK_REPLICAS,
             flags::TIMEOUT,
+            flags::UNDECIDED,
             flags::MAX_LOSS,
             flags::ACCEPT,
             flags::LANGUAGE,
@@ -192,10 +193,10 @@ Examples:
   storescope guard -- bin/kafka-server-start.sh config/server.properties
   storescope guard --repair /var/lib/undo --check-replicas ./check.sh -- bin/mqbroker -c broker.conf
 
-The settings, the directories and the version come from COMMAND, unless options give them. If the
-analysis fails or times out, the broker starts after a warning.
+The settings, the directories and the version come from COMMAND, unless options give them. A startup
+that cannot be checked is held too.
 
-Exit status: that of COMMAND, or 0 without one; 3 the arguments are malformed; 4 the startup was held
+Exit status: that of COMMAND, or 0 without one; 3 an argument is wrong; 4 the startup was held
 back.",
     },
     CommandSpec {
@@ -420,7 +421,7 @@ Several nodes are named as for `replicas`.",
 ];
 
 /// Each option's name, the name of its value if it takes one, and its help.
-pub const OPTIONS: [(&str, Option<&str>, &str); 52] = [
+pub const OPTIONS: [(&str, Option<&str>, &str); 53] = [
     (flags::VERBOSE, None, "Also print every finding"),
     (flags::JSON, None, "Print JSON"),
     (
@@ -577,12 +578,17 @@ pub const OPTIONS: [(&str, Option<&str>, &str); 52] = [
     (
         flags::CHECK_REPLICAS,
         Some("COMMAND"),
-        "If this node must fetch data again, start it only once this shell command succeeds",
+        "If another node must lead first, wait until this shell command succeeds",
     ),
     (
         flags::TIMEOUT,
         Some("SECONDS"),
         "The time limit for a silent host [default: 30]",
+    ),
+    (
+        flags::UNDECIDED,
+        Some("hold|start"),
+        "What to do with a startup that cannot be checked [default: hold]",
     ),
     (
         flags::MAX_LOSS,

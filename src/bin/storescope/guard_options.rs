@@ -9,7 +9,8 @@ use storescope::advice::AcceptedLosses;
 /// The variable that accepts a loss where the command line is hard to change, as in a pod.
 pub const ACCEPT_VARIABLE: &str = "STORESCOPE_ACCEPT";
 
-const DEFAULT_TIMEOUT: Duration = Duration::from_secs(60);
+/// Without `--timeout`, this limits a read that hangs, and the wait for another leader.
+pub const WAIT_LIMIT: Duration = Duration::from_secs(60);
 
 /// The parsed options of `guard`.
 #[derive(Clone, Default)]
@@ -17,7 +18,10 @@ pub struct GuardOptions {
     pub save_folder: Option<PathBuf>,
     /// The folder for undo files. Without it, the store is never written.
     pub repair_folder: Option<PathBuf>,
-    pub timeout: Duration,
+    /// The limit for all checks together.
+    pub timeout: Option<Duration>,
+    /// True if the broker starts when there is no decision.
+    pub starts_undecided: bool,
     pub accepted: AcceptedLosses,
     /// The shell command that succeeds once another node leads.
     pub replica_check: Option<String>,
@@ -29,8 +33,6 @@ pub struct GuardOptions {
     pub checker_arguments: Vec<OsString>,
     /// True in that child process.
     pub is_checker: bool,
-    /// Why the child process cannot use the given broker version.
-    pub version_error: Option<String>,
 }
 
 impl GuardOptions {
@@ -43,7 +45,8 @@ impl GuardOptions {
         Ok(Self {
             save_folder: last(flags::SAVE).map(PathBuf::from),
             repair_folder: last(flags::REPAIR).map(parse_repair_folder).transpose()?,
-            timeout: last(flags::TIMEOUT).map_or(Ok(DEFAULT_TIMEOUT), parse_timeout)?,
+            timeout: last(flags::TIMEOUT).map(parse_timeout).transpose()?,
+            starts_undecided: last(flags::UNDECIDED).map_or(Ok(false), parse_undecided)?,
             accepted: AcceptedLosses {
                 max_messages: last(flags::MAX_LOSS).map_or(Ok(0), parse_max_loss)?,
                 tokens: tokens.map(|token| token.trim().to_owned()).collect(),
@@ -53,6 +56,20 @@ impl GuardOptions {
             is_checker: last(flags::READER).is_some(),
             ..Self::default()
         })
+    }
+
+    /// Returns the time limit that has ended a wait, as a message states it.
+    pub fn wait_seconds(&self) -> String {
+        let limit = self.timeout.unwrap_or(WAIT_LIMIT);
+        limit.as_secs_f64().to_string()
+    }
+}
+
+fn parse_undecided(text: &str) -> Result<bool, String> {
+    match text {
+        "start" => Ok(true),
+        "hold" => Ok(false),
+        _ => Err(format!("--undecided takes hold or start, and got {text}")),
     }
 }
 

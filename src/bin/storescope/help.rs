@@ -59,7 +59,7 @@ const OWN_HELP: [(Command, &str, &str); 10] = [
     (
         Command::Guard,
         flags::TIMEOUT,
-        "The time limit for all checks together [default: 60]",
+        "The time limit for all checks together [default: 60 without progress]",
     ),
     (
         Command::Plan,

@@ -1,5 +1,6 @@
 //! A broker's settings file on this host, and the installation around it.
 
+use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
@@ -69,6 +70,16 @@ impl SettingsFile {
         Self::parse(path, bytes)
     }
 
+    /// Returns the settings of a broker that is given no file. They have an empty path.
+    pub fn of_defaults(broker: &'static dyn BrokerModel) -> Self {
+        Self {
+            path: PathBuf::new(),
+            broker,
+            conf: BrokerConf::new(StorePath::new(""), BTreeMap::new()),
+            bytes: Vec::new(),
+        }
+    }
+
     fn parse(path: &Path, bytes: Vec<u8>) -> Result<Self, String> {
         let name = path.to_string_lossy();
         let (broker, conf) = input::read_conf_with_broker(&StorePath::new(&name), &bytes)
@@ -90,6 +101,9 @@ impl SettingsFile {
 
     /// Returns the file as if it ended with these lines of the form `KEY=VALUE`.
     pub fn with_overrides(&self, overrides: &[String]) -> Result<Self, String> {
+        if overrides.is_empty() {
+            return Ok(self.clone());
+        }
         // Java decodes its arguments by the locale, but the file as Latin-1.
         let escape = |unit: u16| match u8::try_from(unit) {
             Ok(byte @ (b' '..=b'[' | b']'..=b'~')) => char::from(byte).to_string(),

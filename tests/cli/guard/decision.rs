@@ -11,7 +11,7 @@ use std::fs;
 fn undamaged_stores_start_whatever_their_history() {
     let rows = Vec::from_iter(index().filter(|[.., state]| *state != "other"));
     rows.into_par_iter().for_each(|[name, ..]| {
-        assert_starts(&aged(name, 0), "");
+        assert_starts(&aged(name, 0), "--check-replicas true");
     });
 }
 
@@ -103,8 +103,9 @@ fn a_startup_that_truncates_and_then_fails_is_held() {
 
 #[test]
 fn only_the_last_copy_is_held() {
-    assert_starts(&incident("kafka-replica-3-page-zeroed"), "");
-    assert_starts(&small_damaged(), "--set brokerRole=SLAVE");
+    let leads = "--check-replicas true";
+    assert_starts(&incident("kafka-replica-3-page-zeroed"), leads);
+    assert_starts(&small_damaged().with("--set brokerRole=SLAVE"), leads);
     let mut nodes = incident("kafka-sole-isr");
     let top = fs::read_dir(&nodes.store).unwrap().next().unwrap().unwrap();
     nodes.store = top.path().join("n3");
@@ -127,31 +128,6 @@ fn a_long_outage_is_not_held_but_a_warning_names_the_advice() {
     for name in ["kafka-retention", "rocketmq-abandoned-group"] {
         let line = assert_warns(&aged(name, 30), "");
         assert!(line.contains("would advise configure"), "{line}");
-    }
-}
-
-#[test]
-fn a_new_store_starts_and_no_decision_is_only_a_warning() {
-    let mut store = small_damaged();
-    for flags in [
-        "--timeout 0.0001",
-        "--conf absent.conf",
-        "--broker pulsar-3",
-    ] {
-        let (status, log) = guard(&store, flags);
-        assert!(status == STARTED && log.starts_with("warning:"), "{log}");
-    }
-    store.store.set_file_name("new");
-    assert!(assert_starts(&store, "--save saved").contains("new or empty"));
-    fs::create_dir_all(store.store.join("lost+found")).unwrap();
-    assert!(assert_starts(&store, "").contains("new or empty"));
-    for flags in [
-        "--timeout 0",
-        "--max-loss some",
-        "--replicas none",
-        "--unknown",
-    ] {
-        assert_eq!(guard(&store, flags).0, 3, "{flags}");
     }
 }
 
@@ -183,7 +159,7 @@ fn a_check_that_gives_up_warns_and_calls_nothing_intact() {
     let length = segment.with_extension("log").metadata().unwrap().len();
     let zeros = vec![0; length as usize];
     overwrite(&segment.with_extension("log"), 0, &zeros);
-    let log = assert_warns(&store, "");
+    let log = assert_warns(&store, "--check-replicas true");
     assert!(log.contains("could not all be compared"), "{log}");
 }
 

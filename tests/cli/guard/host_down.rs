@@ -1,19 +1,17 @@
 //! A host that went down may have lost the end of a log, although no file shows that.
 
 use super::*;
-use crate::support::incidents::{node_of_site, site};
+use crate::support::aged::aged;
+use crate::support::incidents::node_of_site;
 use crate::support::texts::shows;
+use std::fs::{self, File};
+use std::time::Duration;
 
 const NO_LEADER: &str = "--check-replicas false --timeout 15";
 
 /// An undamaged node of three.
 fn replica(last_write: SystemTime) -> Scratch {
     written_at(node_of_site("kafka-cluster-one-damaged", "n2"), last_write)
-}
-
-/// No host has been running since then.
-fn before_boot() -> SystemTime {
-    SystemTime::UNIX_EPOCH + std::time::Duration::from_secs(1_000_000_000)
 }
 
 /// With 79 records at risk, all three nodes had passed.
@@ -54,17 +52,88 @@ fn a_repair_of_all_nodes_ends_the_wait() {
 }
 
 #[test]
-fn a_node_that_does_not_wait_names_the_comparison() {
-    let master = || written_at(site("rocketmq-master-lost-tail-slave"), before_boot());
-    let as_master = "--set brokerRole=SYNC_MASTER --set brokerId=0";
-    for (store, flags) in [
-        (replica(before_boot()), String::new()),
-        (master(), format!("{as_master} {NO_LEADER}")),
-    ] {
-        let (status, log) = guard(&store, &flags);
-        let line = log.lines().next().unwrap();
-        assert!(status == STARTED && shows(line, "guard.host-down"), "{log}");
+fn a_static_master_does_not_wait_and_names_the_comparison() {
+    let master = written_at(incident("rocketmq-4.9.7-killed"), before_boot());
+    let (status, log) = guard(&master, "--broker rocketmq-4.9.7 --replicas 2");
+    let line = log.lines().next().unwrap();
+    assert!(status == STARTED && shows(line, "guard.host-down"), "{log}");
+}
+
+/// All three nodes of a cluster had passed, and up to 492 records that were on a disk were lost.
+#[test]
+fn without_a_check_a_replica_is_held_and_told_the_option() {
+    let store = replica(before_boot());
+    let log = assert_held(&store, "--undecided start");
+    assert!(shows(&log, "guard.held-host-down-unasked"), "{log}");
+    assert!(shows(&log, "guard.add-replica-check"), "{log}");
+    assert_starts(&store, &format!("--accept {}", token_in(&log)));
+}
+
+fn set_time(path: &Path, time: SystemTime) {
+    File::open(path).unwrap().set_modified(time).unwrap();
+}
+
+#[test]
+fn a_file_from_a_clock_that_was_ahead_does_not_hide_a_reboot() {
+    let future = SystemTime::now() + Duration::from_secs(3 * 365 * 86_400);
+    for (last_write, expected) in [(before_boot(), HELD), (SystemTime::now(), STARTED)] {
+        let store = replica(last_write);
+        set_time(
+            &store.store.join("orders-0/00000000000000000000.log"),
+            future,
+        );
+        assert_eq!(guard(&store, "").0, expected);
     }
+}
+
+#[test]
+fn a_broker_that_has_run_since_the_boot_without_a_message_does_not_wait() {
+    for (store, file) in [
+        (replica(before_boot()), "replication-offset-checkpoint"),
+        (
+            written_at(operation("rocketmq-dledger-killed", ""), before_boot()),
+            "lock",
+        ),
+    ] {
+        let waits = || shows(&guard(&store, "--repair undo").1, "guard.add-replica-check");
+        assert!(waits());
+        set_time(&store.store.join(file), SystemTime::now());
+        assert!(!waits());
+    }
+}
+
+/// No file of a ZooKeeper broker names the replicas of its partitions.
+#[test]
+fn with_zookeeper_the_settings_show_that_there_are_replicas() {
+    let store = written_at(aged("kafka-retention-zk", 0), before_boot());
+    assert_starts(&store, "");
+    for setting in ["default.replication", "offsets.topic.replication"] {
+        let flags = format!("--set {setting}.factor=3");
+        let log = assert_held(&store, &flags);
+        assert!(shows(&log, "guard.held-host-down-unasked"), "{log}");
+        assert_eq!(guard(&store, &format!("{flags} --replicas 1")).0, STARTED);
+    }
+    // Without that line, `__consumer_offsets` has three replicas.
+    let settings = store.store.join("server.properties");
+    let text = fs::read_to_string(&settings).unwrap();
+    fs::write(settings, text.replace("offsets.topic.replication", "#")).unwrap();
+    assert_held(&store, "");
+}
+
+/// A killed process can leave half of its last write, but cannot lose what it has acknowledged.
+#[test]
+fn a_torn_write_needs_no_leader_if_the_host_stayed_up() {
+    let status = |last_write, keeps: fn(&[u8]) -> Vec<u8>| {
+        let store = replica(last_write);
+        let segment = store.store.join("orders-1/00000000000000000000.log");
+        fs::write(&segment, keeps(&fs::read(&segment).unwrap())).unwrap();
+        guard(&written_at(store, last_write), "").0
+    };
+    let torn = |bytes: &[u8]| [bytes, &bytes[..70]].concat();
+    assert_eq!(status(SystemTime::now(), torn), STARTED);
+    assert_eq!(status(before_boot(), torn), HELD);
+    let below_high_watermark = |bytes: &[u8]| bytes[..3000].to_vec();
+    assert_eq!(status(SystemTime::now(), below_high_watermark), HELD);
 }
 
 #[test]

@@ -8,8 +8,11 @@ mod lost_metadata;
 mod other_nodes;
 mod process;
 mod property;
+#[cfg(target_os = "linux")]
+mod recipes;
 mod repair;
 mod target;
+mod undecided;
 
 use crate::support::incidents::{incident, operation, zero_middle_page};
 use crate::support::scratch::{STARTUP_TIME, Scratch};
@@ -122,6 +125,12 @@ fn written_at(store: Scratch, time: SystemTime) -> Scratch {
             .unwrap();
     }
     store
+}
+
+/// No host has been running since then.
+#[cfg(target_os = "linux")]
+fn before_boot() -> SystemTime {
+    SystemTime::UNIX_EPOCH + std::time::Duration::from_secs(1_000_000_000)
 }
 
 fn times_of_files(folder: &Path) -> BTreeMap<PathBuf, SystemTime> {

@@ -23,11 +23,21 @@ fn with_check(store: &Scratch, script: &str, flags: &str) -> (i32, String) {
 
 /// All three nodes had died. This one was elected, and 629 records were lost on every node.
 #[test]
-fn without_a_check_the_line_states_the_condition() {
-    let line = assert_starts(&node("n1"), "");
-    let condition = "only if another node leads orders-0, orders-1, orders-2";
-    assert!(line.contains(condition) && line.contains("--check-replicas"));
-    assert!(!line.contains("no intact data"), "{line}");
+fn without_a_check_the_node_is_held() {
+    let log = assert_held(&node("n1"), "");
+    assert!(log.contains("lacks data of orders-0, orders-1, orders-2."));
+    assert!(log.contains("--check-replicas true"), "{log}");
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn the_check_learns_which_logs_are_intact() {
+    let store = written_at(node("n1"), before_boot());
+    let script = r#"echo " $STORESCOPE_INTACT_LOGS " > intact"#;
+    assert_eq!(with_check(&store, script, "").0, STARTED);
+    let intact = fs::read_to_string(store.folder.path().join("intact")).unwrap();
+    assert!(intact.contains(" __consumer_offsets-0 "), "{intact}");
+    assert!(!intact.contains(" orders-"), "{intact}");
 }
 
 #[test]
@@ -69,8 +79,8 @@ fn a_follower_that_lost_its_tail_or_a_partition_awaits_a_leader() {
     fs::remove_dir_all(store.store.join("orders-0")).unwrap();
     let segment = store.store.join("orders-2/00000000000000000000.log");
     fs::write(segment, "").unwrap();
-    let line = assert_starts(&store, "");
-    assert!(line.contains("leads orders-0, orders-2:"), "{line}");
+    let line = assert_starts(&store, "--check-replicas true");
+    assert!(line.contains("leads orders-0, orders-2."), "{line}");
 }
 
 /// Nothing is damaged, so only the high watermark shows that this node does not merely lag.

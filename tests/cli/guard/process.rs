@@ -82,12 +82,13 @@ fn send_signal(signal: &str, process: &str) {
 }
 
 #[test]
-fn an_analysis_that_is_killed_before_its_decision_lets_the_broker_start() {
+fn an_analysis_that_is_killed_before_its_decision_holds() {
     let store = small_damaged();
     let (parent, checker, _pipe) = start_blocked_check(&store);
     send_signal("KILL", &checker);
     let (status, log) = status_and_log(parent.wait_with_output().unwrap());
-    assert!(status == STARTED && log.starts_with("warning:"), "{log}");
+    assert!(status == HELD && log.contains("ended early"), "{log}");
+    assert!(log.contains("--accept"), "{log}");
 }
 
 /// With a file size limit of 0, the kernel kills the analysis when it writes the capsule.

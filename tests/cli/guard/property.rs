@@ -221,7 +221,8 @@ fn judge(seed: u64) -> (bool, bool) {
     let [healthy, kept_anyway] = before_and_after(&store);
     let faults = Vec::from_iter((0..2).map(|_| add_fault(&store.store, &mut random)));
     let [before, after] = before_and_after(&store);
-    let (status, log) = guard(&store, if has_replicas { "" } else { "--replicas 1" });
+    let copies = if has_replicas { "" } else { "--replicas 1" };
+    let (status, log) = guard(&store, &format!("--check-replicas true {copies}"));
     // No checksum covers the offset of a batch, so damage can make it look like a new one.
     let gone = (before.difference(&after)).filter(|record| kept_anyway.contains(record));
     let gone = Vec::from_iter(gone);
@@ -232,7 +233,7 @@ fn judge(seed: u64) -> (bool, bool) {
     let is_fetched_again = |record: &Record| {
         let mut later = after.range(record..).take_while(|it| it.log == record.log);
         let has_copy = has_replicas || has_other_voters && record.log == "__cluster_metadata-0";
-        has_copy && later.next().is_none() && log.contains("only if another node leads")
+        has_copy && later.next().is_none() && log.contains("confirmed that another node leads")
     };
     let is_unchecked = |record: &Record| {
         (log.lines()).any(|line| line.starts_with("warning:") && line.contains(&record.log))

@@ -65,7 +65,8 @@ fn a_startup_that_is_not_held_is_repaired_too() {
 /// A kill leaves this checkpoint stale, and from 5.2.0 the broker then hides the newest messages.
 #[test]
 fn a_killed_dledger_node_needs_no_operator() {
-    let (log, _) = assert_repaired(&operation("rocketmq-dledger-520", ""));
+    let store = written_at(operation("rocketmq-dledger-520", ""), SystemTime::now());
+    let (log, _) = assert_repaired(&store);
     assert!(log.contains("in DLedger's directory"), "{log}");
 }
 
@@ -134,12 +135,10 @@ fn a_half_repaired_store_is_held_even_if_it_cannot_be_analysed() {
     let mut store = queue_gap();
     store.options.clear();
     let mark = store.store.join(MARK);
-    for flags in ["--broker nonsense", "--conf absent.conf"] {
-        assert_eq!(guard(&store, flags).0, STARTED);
-        fs::write(&mark, "undo.zip\n0\n").unwrap();
-        assert_eq!(guard(&store, flags).0, HELD);
-        fs::remove_file(&mark).unwrap();
-    }
+    let unchecked = "--timeout 0.001 --undecided start";
+    assert_eq!(guard(&store, unchecked).0, STARTED);
+    fs::write(&mark, "undo.zip\n0\n").unwrap();
+    assert_eq!(guard(&store, unchecked).0, HELD);
 }
 
 #[test]

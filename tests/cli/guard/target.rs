@@ -116,6 +116,16 @@ fn the_default_store_is_in_the_home_that_java_has() {
         home.display()
     );
     host.assert_guard(&call, HELD, "intact messages");
+    host.write("broker.conf", "# Nothing is set.\n");
+    host.assert_guard(&call, HELD, "intact messages");
+
+    let without_file = call.trim_end_matches(" -c broker.conf");
+    let log = host.assert_guard(without_file, HELD, "intact messages");
+    assert!(!log.contains("--conf"), "{log}");
+    run_printed_command(&host.0, &log, &[]);
+    host.assert_guard(without_file, STARTED, "may start");
+    fs::remove_dir_all(&host.0.store).unwrap();
+    host.assert_guard(without_file, STARTED, "has no files");
 }
 
 #[test]
@@ -145,21 +155,25 @@ fn given_options_win_and_a_given_path_is_always_checked() {
 }
 
 #[test]
-fn what_cannot_be_found_is_a_warning() {
+fn what_cannot_be_found_is_held() {
     let host = Host::kafka();
     host.write("variable.properties", "log.dirs=${env:DATA}\n");
+    host.write("relative.properties", "log.dirs=logs\n");
     for (call, text) in [
         (format!("mistyped -- {KAFKA} {SETTINGS}"), "was not checked"),
         (format!("-- {KAFKA} absent.properties"), "absent.properties"),
         (format!("-- {KAFKA} variable.properties"), "with a variable"),
         ("-- ./java Other".to_owned(), "names no settings file"),
     ] {
-        let log = host.assert_guard(&call, STARTED, text);
-        assert!(
-            log.contains("warning:") && !log.contains("new or empty"),
-            "{log}"
-        );
+        let log = host.assert_guard(&call, HELD, text);
+        let has_store = call.starts_with("mistyped");
+        assert_eq!(log.contains("--accept"), has_store, "{log}");
+        assert!(log.contains("PATH") && (has_store || log.contains("--conf")));
+        host.assert_guard(&format!("--undecided start {call}"), STARTED, "warning:");
     }
+    let settings = host.path("relative.properties");
+    let script = format!("cd\tkafka\t&&\t../{KAFKA}\t{}", settings.display());
+    host.assert_guard(&format!("-- sh -c {script}"), HELD, "changes its directory");
     assert_eq!(host.run("guard").status.code(), Some(3));
 }
 

@@ -13,7 +13,7 @@ fn the_home_that_a_script_sets_is_used_unless_a_shell_decides_it() {
     host.replace("bin/runbroker.sh", "home=.", "home=$BASE_DIR");
     assert_says(
         host.run_words(&ROCKETMQ),
-        0,
+        HELD,
         "with a variable ($BASE_DIR/store)",
     );
 }

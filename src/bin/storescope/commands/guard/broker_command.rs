@@ -2,22 +2,33 @@
 
 use crate::host::{Launch, has_variable};
 use crate::settings_file::{UNKNOWN_VALUE, file_names, jars_of_installation};
-use std::env;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
+use std::{env, fs};
+use storescope::broker::BrokerModel;
+use storescope::input::SUPPORTED;
 
 const KAFKA_SCRIPT: &str = "kafka-server-start";
 /// The last is also the name of the native program.
 const KAFKA_CLASSES: [&str; 2] = ["io.confluent.support.metrics.SupportedKafka", "kafka.Kafka"];
+const ROCKETMQ: &str = "RocketMQ";
 const ROCKETMQ_SCRIPT: &str = "mqbroker";
 const ROCKETMQ_CLASS: &str = "org.apache.rocketmq.broker.BrokerStartup";
 /// A proxy in local mode runs a broker.
 const PROXY_SCRIPT: &str = "mqproxy";
 const PROXY_CLASS: &str = "org.apache.rocketmq.proxy.ProxyStartup";
+/// The default of `brokerConfigPath` in `ProxyConfig`.
+const PROXY_SETTINGS: &str = "conf/broker.conf";
 
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct BrokerCommand {
     pub settings: Option<PathBuf>,
+    /// True if it runs RocketMQ's broker, which needs no settings file.
+    is_rocketmq: bool,
+    /// True if it certainly gives that broker none.
+    lacks_settings: bool,
+    /// True if shell text leaves the working directory first.
+    pub changes_directory: bool,
     /// The values of Kafka's `--override`.
     overrides: Vec<String>,
     /// True if a shell reads the command, and may do more than run the broker with these words.
@@ -38,8 +49,8 @@ impl BrokerCommand {
                 name if name == KAFKA_SCRIPT || KAFKA_CLASSES.contains(&name) => {
                     of_kafka(arguments)
                 }
-                ROCKETMQ_SCRIPT | ROCKETMQ_CLASS => of_rocketmq(arguments, ["-c", "--configFile"]),
-                PROXY_SCRIPT | PROXY_CLASS => of_rocketmq(arguments, ["-bc", "--brokerConfigPath"]),
+                ROCKETMQ_SCRIPT | ROCKETMQ_CLASS => of_rocketmq(arguments),
+                PROXY_SCRIPT | PROXY_CLASS => of_proxy(arguments),
                 _ => return None,
             };
             let is_plain = |word: &String| ["exec", "sh", "bash"].contains(&word.as_str());
@@ -49,12 +60,34 @@ impl BrokerCommand {
                     && (!words[..index].iter().all(is_plain)
                         || !found.overrides.is_empty()
                         || arguments.iter().any(is_expanded)),
+                changes_directory: is_shell_text && changes_directory(launcher),
                 launcher: launcher.to_vec(),
                 ..found
             })
         };
         let found = words.iter().enumerate().find_map(parse_from);
-        found.unwrap_or_default()
+        let mut found = found.unwrap_or_default();
+        // The script then runs the proxy, whose broker reads the file of the installation.
+        if found.lacks_settings && words.iter().any(|word| word == "--enable-proxy") {
+            found.lacks_settings = false;
+            found.settings = found.installation().map(|root| root.join(PROXY_SETTINGS));
+        }
+        found
+    }
+
+    /// Returns the broker if it runs with the default of every setting that concerns its store,
+    /// because it is given no file, or one that sets none of them.
+    pub fn broker_with_defaults(&self) -> Option<&'static dyn BrokerModel> {
+        let sets_no_path = |file: &PathBuf| {
+            let text = file.is_file().then(|| fs::read(file));
+            text.is_some_and(|text| {
+                text.is_ok_and(|text| !String::from_utf8_lossy(&text).contains("storePath"))
+            })
+        };
+        let has_defaults =
+            self.lacks_settings || self.is_rocketmq && self.settings.iter().any(sets_no_path);
+        let mut brokers = SUPPORTED.0.iter().copied();
+        brokers.find(|broker| has_defaults && broker.info().name == ROCKETMQ)
     }
 
     /// Returns the names of the files on the command's class path.
@@ -127,11 +160,31 @@ fn of_kafka(arguments: &[String]) -> BrokerCommand {
     command
 }
 
-fn of_rocketmq(arguments: &[String], names: [&str; 2]) -> BrokerCommand {
+fn of_rocketmq(arguments: &[String]) -> BrokerCommand {
+    let may_name_settings =
+        |word: &String| word.starts_with("-c") || word.starts_with("--c") || has_variable(word);
     BrokerCommand {
-        settings: value_of(arguments, &names).map(PathBuf::from),
+        settings: value_of(arguments, &["-c", "--configFile"]).map(PathBuf::from),
+        is_rocketmq: true,
+        lacks_settings: !arguments.iter().any(may_name_settings),
         ..BrokerCommand::default()
     }
+}
+
+fn of_proxy(arguments: &[String]) -> BrokerCommand {
+    BrokerCommand {
+        settings: value_of(arguments, &["-bc", "--brokerConfigPath"]).map(PathBuf::from),
+        ..BrokerCommand::default()
+    }
+}
+
+/// Returns true if these words of shell text change to another directory than the current one.
+fn changes_directory(words: &[String]) -> bool {
+    let resolve = |path: &str| fs::canonicalize(path.trim_end_matches(';')).ok();
+    let mut pairs = words.iter().zip(words.iter().skip(1));
+    pairs.any(|(word, target)| {
+        ["cd", "pushd"].contains(&word.as_str()) && resolve(target) != resolve(".")
+    })
 }
 
 /// Returns the value of an option with one of these `names`, after a space or an equals sign.
@@ -191,6 +244,16 @@ mod tests {
             "sh mqproxy -pc proxy.json -bc my.conf",
         ] {
             assert_eq!(parse(line).settings, Some("my.conf".into()), "{line}");
+        }
+        for (line, has_defaults) in [
+            ("sh mqbroker -n localhost:9876", true),
+            ("mqbroker -cmy.conf", false),
+            ("sh -c 'mqbroker $OPTIONS'", false),
+            ("mqproxy", false),
+            ("kafka-server-start.sh", false),
+        ] {
+            let broker = parse(line).broker_with_defaults();
+            assert_eq!(broker.is_some(), has_defaults, "{line}");
         }
         for line in ["sh -c 'exit 42'", "mqbroker -n localhost:9876", "run -c x"] {
             assert_eq!(parse(line).settings, None, "{line}");

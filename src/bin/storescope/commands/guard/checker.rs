@@ -1,16 +1,20 @@
 //! The child process of `guard`. It reports its decision before it does any slower work.
 
 use super::message::{Wording, paths_of};
-use super::{Report, repair, saved, target};
+use super::replica_check::AwaitedLog;
+use super::target::Gaps;
+use super::{Report, patience, repair, saved, target, undecided};
 use crate::args::Args;
 use crate::commands::repair::unattended::Repairer;
+use crate::exit::await_parent;
 use crate::marks::{self, Mark};
 use crate::terminal::EXIT_FAILED;
-use crate::{clock, failed_reads, input, paths};
-use std::collections::BTreeSet;
+use crate::{clock, failed_reads, host, input, paths};
+use std::collections::BTreeMap;
 use std::io::{self, Write};
 use std::process;
 use storescope::advice::{AcceptedLosses, GuardDecision, GuardVerdict, UnseenCause, UnseenLoss};
+use storescope::broker::{BadRequest, RecoveryOptions};
 use storescope::facts;
 use storescope::language::keys;
 use storescope::model::Outcome;
@@ -30,8 +34,33 @@ enum Round {
     Repaired,
 }
 
+/// Why a check has ended early.
+#[derive(PartialEq, Eq)]
+pub enum Failure {
+    WrongArgument(String),
+    Other(String),
+}
+
+impl Failure {
+    /// An invalid line in the broker's own file is not a wrong argument.
+    pub fn of_request(error: &BadRequest, options: &RecoveryOptions) -> Self {
+        let is_from_file = |key| options.file_settings.iter().any(|keys| keys.contains(key));
+        match error {
+            BadRequest::Setting { key, .. } if is_from_file(key) => Self::Other(error.to_string()),
+            _ => Self::WrongArgument(error.to_string()),
+        }
+    }
+}
+
+impl From<String> for Failure {
+    fn from(reason: String) -> Self {
+        Self::Other(reason)
+    }
+}
+
 /// Checks the store. This ends the process, because the parent prints every note.
 pub fn run(args: &Args) -> ! {
+    patience::report_progress();
     let mut result = check(args.clone());
     if result == Ok(Round::Repaired) {
         let mut read_only = args.clone();
@@ -39,8 +68,10 @@ pub fn run(args: &Args) -> ! {
         read_only.guard.save_folder = None;
         result = check(read_only);
     }
-    if let Err(reason) = result {
-        send(&Report::Failure(reason));
+    match result {
+        Err(Failure::WrongArgument(reason)) => send(&Report::WrongArgument(reason)),
+        Err(Failure::Other(reason)) => send(&Report::Failure(reason)),
+        Ok(_) => {}
     }
     process::exit(0)
 }
@@ -53,42 +84,62 @@ pub(super) fn send(report: &Report) {
     }
 }
 
-fn check(mut args: Args) -> Result<Round, String> {
-    let language = args.language;
-    let completed = target::complete(&mut args);
-    let doubts = args
-        .guard
-        .version_error
-        .take()
-        .map_or(completed, Err)
-        .inspect_err(|_| {
-            // The hold needs no analysis, but completing the repair would.
-            args.guard.repair_folder = None;
-            settle_interrupted_repair(&args, Mark::in_directories(&args.paths));
-        })?;
-    let has_doubts = !doubts.is_empty();
-    doubts.into_iter().for_each(|it| send(&Report::Doubt(it)));
-    let paths = paths_of(&args).join(", ");
-    // This comes first, because a half-repaired store may fail its analysis.
-    if let Some(round) = settle_interrupted_repair(&args, Mark::in_directories(&args.paths)) {
-        return Ok(round);
+fn check(mut args: Args) -> Result<Round, Failure> {
+    let given = args.paths.clone();
+    // Reading the settings may hang or crash too. A half-repaired store needs its own token.
+    if !given.is_empty() && Mark::in_directories(&given).is_none() {
+        send(&Report::Token(undecided::token_of(&given)));
     }
+    let completed = target::complete(&mut args);
+    if completed.is_err() {
+        // The hold needs no analysis, but completing the repair would.
+        args.guard.repair_folder = None;
+    }
+    // This comes first, because a half-repaired store may fail its analysis.
+    let mark = Mark::in_directories(&args.paths);
+    let has_mark = mark.is_some();
+    if let Some(round) = settle_interrupted_repair(&args, mark) {
+        return completed.map(|_| round);
+    }
+    let unread = completed.iter().flat_map(|gaps| &gaps.unread_directories);
+    let directories: Vec<_> = args.paths.iter().chain(unread).cloned().collect();
+    if directories != given || has_mark {
+        send(&Report::Token(undecided::token_of(&directories)));
+    }
+    let gaps = completed?;
+    for doubt in &gaps.doubts {
+        send(&Report::Doubt(doubt.clone()));
+    }
+    send(&Report::Ready);
+    await_parent();
+    analyse(args, &gaps)
+}
+
+fn analyse(mut args: Args, gaps: &Gaps) -> Result<Round, Failure> {
+    let paths = paths_of(&args).join(", ");
     let undo_folder = args.guard.repair_folder.as_ref();
     let repairer = undo_folder.map(|folder| Repairer::before_analysis(&args, folder));
     let Some(analysis) = open_unless_new(&mut args)? else {
-        let key = match has_doubts {
-            true => keys::GUARD_NOTHING_READ,
-            false => keys::GUARD_NEW,
-        };
-        send(&Report::Start(
-            language.plain(key, &facts! { paths = paths }),
-        ));
+        require_no_blind_spot(gaps)?;
         report_empty_voter(&args, &Store::default())?;
+        let key = match gaps.doubts.is_empty() {
+            true => keys::GUARD_NEW,
+            false => keys::GUARD_NOTHING_READ,
+        };
+        let line = args.language.plain(key, &facts! { paths = paths });
+        send(&Report::Start(line));
         return Ok(Round::Decided);
     };
     match settle_interrupted_repair(&args, Mark::of_store(analysis.store())) {
         Some(round) => Ok(round),
-        None => decide(&args, analysis, has_doubts, repairer),
+        None => decide(&args, analysis, gaps, repairer),
+    }
+}
+
+fn require_no_blind_spot(gaps: &Gaps) -> Result<(), String> {
+    match gaps.blind_spots.as_slice() {
+        [] => Ok(()),
+        reasons => Err(reasons.join(" ")),
     }
 }
 
@@ -96,22 +147,25 @@ fn check(mut args: Args) -> Result<Round, String> {
 fn decide(
     args: &Args,
     mut analysis: Analysis,
-    has_doubts: bool,
+    gaps: &Gaps,
     repairer: Option<Repairer>,
-) -> Result<Round, String> {
+) -> Result<Round, Failure> {
     if args.guard.save_folder.is_none() {
         analysis.expect_single_recovery();
     }
     let quick = analysis.guard();
-    let outcome = quick.startup(&mut drop).map_err(text_of)?;
+    let outcome = quick.startup(&mut drop);
+    let outcome = outcome.map_err(|error| Failure::of_request(&error, &args.options))?;
     require_result(args, &analysis, outcome)?;
     let mut verdict = quick.verdict(&mut drop).map_err(text_of)?;
     let boot = clock::last_boot();
     let mut unseen = quick.unseen_loss(boot.as_ref()).map_err(text_of)?;
+    if let Some(unseen) = &unseen {
+        unseen.excuse_torn_writes(&mut verdict, outcome);
+    }
     // A mark that cannot be read releases no hold. The store records that error.
     if marks::is_equal_to_other_nodes(analysis.store()) == Ok(true) {
-        verdict.lost_on_master = None;
-        verdict.awaited_logs.clear();
+        verdict.assume_equal_logs();
         unseen = None;
     }
     unseen.take_if(|unseen| is_accepted(args, outcome, &verdict, unseen));
@@ -123,22 +177,27 @@ fn decide(
         unseen,
     };
     let decision = verdict.decide(&args.guard.accepted);
-    let lacks_metadata = wording.has_unseen(UnseenCause::MetadataGone);
-    if lacks_metadata && decision != GuardDecision::Hold && args.guard.replica_check.is_none() {
-        send(&Report::Hold(wording.hold_without_leader()));
-        return save_capsule(args, &quick, &mut analysis, true).map(|()| Round::Decided);
-    }
     let is_held = decision == GuardDecision::Hold;
+    if !is_held && !wording.awaited_logs.is_empty() && args.guard.replica_check.is_none() {
+        send(&Report::Hold(wording.hold_without_leader()));
+        save_capsule(args, &quick, &mut analysis, true)?;
+        return Ok(Round::Decided);
+    }
     let advised = if is_held {
         send(&Report::Hold(wording.hold()));
+        for reason in &gaps.blind_spots {
+            send(&Report::Doubt(reason.clone()));
+        }
         (wording.causes_and_commands(&analysis)).map(|lines| send(&Report::Details(lines)))
     } else {
         report_condition(&wording, &analysis);
         if outcome.ledger.total.bytes == 0 {
             report_empty_voter(args, analysis.store())?;
         }
-        // A file that could not be read may hide a truncation.
+        // A file that was not read may hide a truncation.
         failed_reads::require_none(analysis.store(), args.language)?;
+        require_no_blind_spot(gaps)?;
+        let has_doubts = !gaps.doubts.is_empty();
         report_start(&wording, decision, has_doubts, &quick, &analysis)
     };
     let saved = save_capsule(args, &quick, &mut analysis, is_held);
@@ -197,20 +256,38 @@ fn settle_interrupted_repair(args: &Args, mark: Option<Mark>) -> Option<Round> {
 
 /// Opens the store, or returns `None` if it has no files. A directory that does not exist yet is
 /// left out, because the broker creates it.
-fn open_unless_new(args: &mut Args) -> Result<Option<Analysis>, String> {
+fn open_unless_new(args: &mut Args) -> Result<Option<Analysis>, Failure> {
     if args.host.is_none() {
         args.paths.retain(|path| path.try_exists().unwrap_or(true));
-        paths::require_one_broker(&args.paths)?;
+        // A new disk does not show yet to which broker it belongs.
+        let mut used = args.paths.clone();
+        used.retain(|path| host::has_files(path));
+        paths::require_one_broker(&used)?;
     }
     let Some(first) = args.paths.first() else {
         return Ok(None);
     };
     args.path = first.clone();
-    let analysis = input::open_for_command(args)?;
-    if analysis.store().files().next().is_some() || input::has_misplaced_log(analysis.opened()) {
+    let analysis = input::open_for_command(args).map_err(|why| blame_store_option(args, why))?;
+    let store = analysis.store();
+    if store.files().next().is_some() || input::has_misplaced_log(analysis.opened()) {
         return Ok(Some(analysis));
     }
-    failed_reads::require_none(analysis.store(), args.language).map(|()| None)
+    // A store does not count as empty because its files cannot be opened.
+    let mut unlisted = store.unlisted();
+    if let Some((_, error)) = unlisted.find(|(path, _)| path.name() != "lost+found") {
+        return Err(error.to_string().into());
+    }
+    failed_reads::require_none(store, args.language)?;
+    Ok(None)
+}
+
+/// If the files can be listed, only `--store` can have kept them from being opened.
+fn blame_store_option(args: &Args, why: String) -> Failure {
+    if args.options.store.is_some() && input::list_files(&args.paths).is_ok() {
+        return Failure::WrongArgument(why);
+    }
+    Failure::Other(why)
 }
 
 /// Fails unless the simulated startup is that of the one broker whose files these are.
@@ -218,7 +295,11 @@ fn require_result(args: &Args, analysis: &Analysis, outcome: &Outcome) -> Result
     let (opened, language) = (analysis.opened(), args.language);
     if outcome.end.kind == EndKind::Unreadable {
         let summary = summary(outcome, None, &[], language);
-        return Err(summary.cause.unwrap_or(summary.headline).to_string());
+        let mut cause = summary.cause.unwrap_or(summary.headline);
+        if opened.stores.is_empty() {
+            cause = cause.then(language.sentence(keys::GUARD_NAME_THE_STORE, &facts! {}));
+        }
+        return Err(cause.to_string());
     }
     let is_ambiguous = opened.stores.len() > 1 && args.options.store.is_none();
     if is_ambiguous || opened.capsule.is_some() {
@@ -249,28 +330,29 @@ fn awaited_logs(
     outcome: &Outcome,
     verdict: &GuardVerdict,
     unseen: Option<&UnseenLoss>,
-) -> Vec<String> {
+) -> Vec<AwaitedLog> {
     let tokens = &args.guard.accepted.tokens;
-    let mut logs = BTreeSet::new();
+    let mut logs = BTreeMap::new();
+    if let Some(unseen) = unseen {
+        let is_intact = unseen.cause == UnseenCause::HostWentDown;
+        logs.extend(unseen.logs.iter().map(|log| (log, is_intact)));
+    }
     if !tokens.contains(&verdict.token_without_leader(outcome)) {
-        logs.extend(&verdict.awaited_logs);
+        logs.extend(verdict.awaited_logs.iter().map(|log| (log, false)));
     }
-    // Without a check, a host that went down only gets a sentence.
-    if let Some(unseen) = unseen
-        && (args.guard.replica_check.is_some() || unseen.cause == UnseenCause::MetadataGone)
-    {
-        logs.extend(&unseen.logs);
-    }
-    let name = |log: &String| match log.as_str() {
-        "" => (analysis.node_names().group).unwrap_or_else(|| UNNAMED_COMMIT_LOG.to_owned()),
-        _ => log.clone(),
+    let awaited = |(log, is_intact): (&String, bool)| AwaitedLog {
+        name: match log.as_str() {
+            "" => (analysis.node_names().group).unwrap_or_else(|| UNNAMED_COMMIT_LOG.to_owned()),
+            _ => log.clone(),
+        },
+        is_intact,
     };
-    logs.into_iter().map(name).collect()
+    logs.into_iter().map(awaited).collect()
 }
 
-/// Reports that the startup is safe only if another node leads, if that is so.
+/// Reports that the startup is safe only if another node leads, or else what it assumes.
 fn report_condition(wording: &Wording<'_>, analysis: &Analysis) {
-    if wording.args.guard.replica_check.is_some() && !wording.awaited_logs.is_empty() {
+    if !wording.awaited_logs.is_empty() {
         let node = analysis.node_names().id.unwrap_or_default();
         send(&Report::AwaitLeader(wording.awaited_leader(node)));
     } else if let Some(condition) = wording.condition() {

@@ -1,6 +1,7 @@
 //! The lines in which `guard` states its decision. They are not wrapped, because they go to a log.
 
 use super::checker::text_of;
+use super::replica_check::AwaitedLog;
 use super::{AwaitedLeader, Hold};
 use crate::args::Args;
 use crate::flags;
@@ -25,7 +26,7 @@ pub struct Wording<'w> {
     pub outcome: &'w Outcome,
     pub verdict: &'w GuardVerdict,
     /// The logs that another node must lead, by the names that the other nodes know.
-    pub awaited_logs: Vec<String>,
+    pub awaited_logs: Vec<AwaitedLog>,
     pub unseen: Option<UnseenLoss>,
 }
 
@@ -153,23 +154,14 @@ impl Wording<'_> {
         self.unseen.as_ref().is_some_and(|it| it.cause == cause)
     }
 
-    /// Returns the sentences on which a startup depends if it does not wait for a leader.
+    /// Returns what a startup assumes if it does not wait for a leader.
     pub fn condition(&self) -> Option<String> {
-        let facts = facts! { logs = self.named_logs() };
-        let keys = [
-            (keys::GUARD_CONDITION, !self.awaited_logs.is_empty()),
-            (
-                keys::GUARD_HOST_DOWN,
-                self.has_unseen(UnseenCause::HostWentDown),
-            ),
-            (
-                keys::GUARD_HOST_UP,
-                self.has_unseen(UnseenCause::VolumeMayHaveMoved) && self.awaited_logs.is_empty(),
-            ),
-        ];
-        let applicable = keys.into_iter().filter(|(_, applies)| *applies);
-        let sentences = applicable.map(|(key, _)| self.plain(key, &facts));
-        sentences.reduce(|all, sentence| format!("{all} {sentence}"))
+        let key = match self.unseen.as_ref()?.cause {
+            UnseenCause::HostWentDown => keys::GUARD_HOST_DOWN,
+            UnseenCause::VolumeMayHaveMoved => keys::GUARD_HOST_UP,
+            _ => return None,
+        };
+        Some(self.plain(key, &facts! {}))
     }
 
     /// Returns what a held startup would lose, and how to accept that.
@@ -208,7 +200,7 @@ impl Wording<'_> {
         }
         AwaitedLeader {
             node,
-            logs: self.awaited_logs.join(" "),
+            logs: self.awaited_logs.clone(),
             confirmation,
             hold: self.hold_without_leader(),
         }
@@ -221,22 +213,40 @@ impl Wording<'_> {
             .unseen
             .as_ref()
             .filter(|_| verdict.awaited_logs.is_empty());
+        let has_check = self.args.guard.replica_check.is_some();
         let (key, token) = match unseen {
             Some(unseen) if unseen.cause == UnseenCause::MetadataGone => {
                 (keys::GUARD_HELD_METADATA, unseen.token.clone())
             }
-            Some(unseen) => (keys::GUARD_HELD_HOST_DOWN, unseen.token.clone()),
+            Some(unseen) if has_check => (keys::GUARD_HELD_HOST_DOWN, unseen.token.clone()),
+            Some(unseen) => (keys::GUARD_HELD_HOST_DOWN_UNASKED, unseen.token.clone()),
             None => (
-                keys::GUARD_HELD_LEADER,
+                match (verdict.lacks_log_data(), has_check) {
+                    (true, true) => keys::GUARD_HELD_LEADER,
+                    (true, false) => keys::GUARD_HELD_LEADER_UNASKED,
+                    (false, _) => keys::GUARD_HELD_FOLLOWER,
+                },
                 verdict.token_without_leader(self.outcome),
             ),
         };
-        let seconds = self.args.guard.timeout.as_secs_f64().to_string();
+        let seconds = self.args.guard.wait_seconds();
         let mut lines = vec![self.first_line(key, facts! { seconds = seconds })];
         let plans = slice::from_ref(&verdict.plan);
         lines.extend(self.causes(&summary(self.outcome, Some(plans), &[], language)));
-        let repair = self.invocation(&token).repair_command_for_all_nodes();
-        lines.extend(self.step(keys::GUARD_REPAIR_WITHOUT_LEADER, &repair));
+        if !has_check {
+            lines.push(self.plain(keys::GUARD_ADD_REPLICA_CHECK, &facts! {}));
+        }
+        let invocation = self.invocation(&token);
+        // Copying between the nodes stops no expiry.
+        lines.extend(match key {
+            keys::GUARD_HELD_FOLLOWER => {
+                self.step(keys::GUARD_ALL_STEPS, &invocation.command("recover", &[]))
+            }
+            _ => self.step(
+                keys::GUARD_REPAIR_WITHOUT_LEADER,
+                &invocation.repair_command_for_all_nodes(),
+            ),
+        });
         let accept = self.accept(&token);
         Hold { lines, accept }
     }
@@ -265,8 +275,9 @@ impl Wording<'_> {
     }
 
     fn named_logs(&self) -> String {
-        let (named, more) =
-            (self.awaited_logs).split_at(self.awaited_logs.len().min(MAX_NAMED_LOGS));
+        let logs = self.awaited_logs.iter();
+        let names: Vec<_> = logs.map(|log| log.name.as_str()).collect();
+        let (named, more) = names.split_at(names.len().min(MAX_NAMED_LOGS));
         match more.len() {
             0 => named.join(", "),
             n => self.plain(

@@ -1,8 +1,8 @@
 //! The `guard` command runs before each startup of a broker, and holds back one that would lose
-//! intact data for good. Otherwise it becomes the broker's command.
+//! intact data for good, or that it could not check. Otherwise it becomes the broker's command.
 //!
 //! The store is analysed in a child process, so that a crash, exhausted memory or a hanging disk
-//! cannot keep the broker down. This process only waits for the child's reports.
+//! still ends in a hold that names its cause. This process only waits for the child's reports.
 //!
 //! | module | responsibility |
 //! |---|---|
@@ -10,6 +10,8 @@
 //! | `target` | Finds the store, its settings and its version. |
 //! | `checker` | Analyses the store in the child process. |
 //! | `message` | Words the decision. |
+//! | `undecided` | Holds a startup that could not be checked. |
+//! | `patience` | Decides how long to wait for the child process. |
 //! | `repair` | Applies the repair of `--repair`, in the child process. |
 //! | `replica_check` | Runs the command of `--check-replicas`. |
 //! | `saved` | Keeps a bounded number of capsules in the `--save` folder. |
@@ -17,16 +19,20 @@
 mod broker_command;
 mod checker;
 mod message;
+mod patience;
 mod repair;
 mod replica_check;
 mod saved;
 mod target;
+mod undecided;
 
 use crate::args::Args;
+use crate::exit::usage_error;
 use crate::flags;
 use crate::guard_options::GuardOptions;
 use crate::terminal::{print_error, print_notes, print_stderr_line};
-use replica_check::ReplicaCheck;
+use patience::{LONGEST_TIMEOUT, Patience};
+use replica_check::{AwaitedLog, ReplicaCheck};
 use serde::{Deserialize, Serialize};
 use signal_hook::consts::{SIGINT, SIGTERM};
 use std::ffi::OsString;
@@ -42,15 +48,21 @@ use storescope::language::keys;
 
 /// The status of a held startup. It is that of fsck for "errors left uncorrected".
 const EXIT_HELD: u8 = 4;
-/// A longer timeout could overflow the clock.
-const LONGEST_TIMEOUT: Duration = Duration::from_secs(u32::MAX as u64);
 
 /// One line of JSON from the child process.
 #[derive(Serialize, Deserialize)]
 enum Report {
+    /// The disk still answers.
+    Progress,
+    /// An argument is wrong, for this reason.
+    WrongArgument(String),
+    /// This token starts the store as it is now, if no decision follows.
+    Token(String),
+    /// The store is found. The child will analyse it once it gets an answer.
+    Ready,
     /// The broker may start. A later report can reword this line.
     Start(String),
-    /// Ends that line: the broker may start only if another node leads.
+    /// Ends that line with what the startup assumes about the other nodes.
     Condition(String),
     /// The broker must not start unless `--check-replicas` succeeds.
     AwaitLeader(AwaitedLeader),
@@ -82,21 +94,27 @@ struct Hold {
 #[derive(Serialize, Deserialize)]
 struct AwaitedLeader {
     node: String,
-    logs: String,
+    logs: Vec<AwaitedLog>,
     /// Ends the line before the startup if the check succeeds.
     confirmation: String,
-    /// Applies if it does not.
+    /// Applies if it does not, or if there is no check.
     hold: Hold,
 }
+
+/// The thread of a replica check, or why it could not be started.
+type RunningCheck = io::Result<JoinHandle<io::Result<bool>>>;
 
 /// What the reports of the child process amount to.
 struct CheckResult<'a> {
     args: &'a Args,
-    deadline: Instant,
+    patience: Patience,
+    is_ready: bool,
+    wrong_argument: Option<String>,
+    unchecked_token: Option<String>,
     start_line: Option<String>,
     condition: Option<String>,
     /// The running replica check. It need not wait for a capsule to be saved.
-    awaited: Option<(AwaitedLeader, JoinHandle<io::Result<bool>>)>,
+    awaited: Option<(AwaitedLeader, Option<RunningCheck>)>,
     /// Present if the startup is held.
     accept_line: Option<String>,
     /// The lines that wait, because a repair may still overturn the decision.
@@ -115,7 +133,10 @@ pub fn run(args: &Args) -> ExitCode {
     }
     let mut result = CheckResult {
         args,
-        deadline: deadline_from_now(args),
+        patience: Patience::new(args.guard.timeout, Instant::now()),
+        is_ready: false,
+        wrong_argument: None,
+        unchecked_token: None,
         start_line: None,
         condition: None,
         awaited: None,
@@ -129,8 +150,12 @@ pub fn run(args: &Args) -> ExitCode {
     if let Err(reason) = supervise_checker(args, &mut result) {
         result.failures.push(reason);
     }
+    if let Some(reason) = &result.wrong_argument {
+        return usage_error(reason);
+    }
     result.hold_if_half_repaired();
     result.await_leader();
+    result.hold_if_undecided();
     result.print();
     match args.guard.command.split_first() {
         _ if result.accept_line.is_some() => ExitCode::from(EXIT_HELD),
@@ -139,20 +164,21 @@ pub fn run(args: &Args) -> ExitCode {
     }
 }
 
-fn deadline_from_now(args: &Args) -> Instant {
-    Instant::now() + args.guard.timeout.min(LONGEST_TIMEOUT)
-}
-
 impl CheckResult<'_> {
     /// A final hold is printed at once, so that it is in the log even if this process is killed.
     fn add(&mut self, report: Report) {
         match report {
+            Report::Progress => {}
+            Report::WrongArgument(reason) => self.wrong_argument = Some(reason),
+            Report::Token(token) => self.unchecked_token = Some(token),
+            Report::Ready => self.is_ready = true,
             Report::Start(line) => self.start_line = Some(line),
             Report::Condition(sentence) => self.condition = Some(sentence),
             Report::AwaitLeader(_) if self.awaited.is_some() => {}
             Report::AwaitLeader(awaited) => self.start_replica_check(awaited),
             Report::Hold(Hold { lines, accept }) => {
-                (self.start_line, self.accept_line) = (None, Some(accept));
+                (self.start_line, self.condition) = (None, None);
+                self.accept_line = Some(accept);
                 self.is_writing = false;
                 self.details.clear();
                 self.add(Report::Details(lines));
@@ -169,12 +195,22 @@ impl CheckResult<'_> {
                 (self.start_line, self.accept_line, self.is_writing) = (None, None, false);
                 self.details.clear();
                 self.objections.clear();
-                self.deadline = deadline_from_now(self.args);
+                (self.is_ready, self.unchecked_token) = (false, None);
+                self.patience = Patience::new(self.args.guard.timeout, Instant::now());
             }
             Report::Doubt(reason) if self.doubts.contains(&reason) => {}
             Report::Doubt(reason) => self.doubts.push(reason),
             Report::Failure(reason) => self.failures.push(reason),
         }
+    }
+
+    /// Returns how long the next report may take. A child that writes is never interrupted.
+    fn time_left(&self) -> Duration {
+        if self.is_writing {
+            return LONGEST_TIMEOUT;
+        }
+        let limit = self.patience.limit_for_child(self.is_ready);
+        limit.saturating_duration_since(Instant::now())
     }
 
     /// Holds the startup if the child has died while it was writing.
@@ -189,35 +225,50 @@ impl CheckResult<'_> {
         }
     }
 
-    fn start_replica_check(&mut self, awaited: AwaitedLeader) {
-        let check = ReplicaCheck {
-            script: self.args.guard.replica_check.clone().unwrap_or_default(),
-            node: awaited.node.clone(),
-            logs: awaited.logs.clone(),
-            deadline: self.deadline,
-        };
-        match thread::Builder::new().spawn(move || check.passes()) {
-            Ok(thread) => self.awaited = Some((awaited, thread)),
-            Err(error) => self.doubt_leader(&error),
+    /// Holds the startup if the child has not decided, unless the operator has accepted that.
+    fn hold_if_undecided(&mut self) {
+        let (options, token) = (&self.args.guard, self.unchecked_token.as_ref());
+        let is_accepted = options.starts_undecided
+            || token.is_some_and(|token| options.accepted.tokens.contains(token));
+        if self.start_line.is_none() && self.accept_line.is_none() && !is_accepted {
+            let reasons = std::mem::take(&mut self.failures);
+            let hold = undecided::hold(self.args.language, &reasons, token.map(String::as_str));
+            self.add(Report::Hold(hold));
         }
+    }
+
+    fn start_replica_check(&mut self, awaited: AwaitedLeader) {
+        let running = self.args.guard.replica_check.clone().map(|script| {
+            let check = ReplicaCheck {
+                script,
+                node: awaited.node.clone(),
+                logs: awaited.logs.clone(),
+                deadline: self.patience.limit_for_replicas(Instant::now()),
+            };
+            thread::Builder::new().spawn(move || check.passes())
+        });
+        self.awaited = Some((awaited, running));
     }
 
     fn await_leader(&mut self) {
-        let Some((awaited, thread)) = self.awaited.take().filter(|_| self.accept_line.is_none())
+        let Some((awaited, running)) = self.awaited.take().filter(|_| self.accept_line.is_none())
         else {
             return;
         };
-        match (thread.join()).unwrap_or_else(|_| Err(io::ErrorKind::Interrupted.into())) {
+        let join = |running: RunningCheck| {
+            (running?.join()).unwrap_or_else(|_| Err(io::ErrorKind::Interrupted.into()))
+        };
+        match running.map_or(Ok(false), join) {
             Ok(true) => self.condition = Some(awaited.confirmation),
             Ok(false) => self.add(Report::Hold(awaited.hold)),
-            Err(error) => self.doubt_leader(&error),
+            Err(error) => {
+                let facts = facts! { why = error.to_string() };
+                (self.doubts).push(self.args.language.plain(keys::GUARD_NO_SHELL, &facts));
+                if !self.args.guard.starts_undecided {
+                    self.add(Report::Hold(awaited.hold));
+                }
+            }
         }
-    }
-
-    /// A check that cannot be run is a fault of this program, and so must not cause an outage.
-    fn doubt_leader(&mut self, error: &io::Error) {
-        let facts = facts! { why = error.to_string() };
-        (self.doubts).push(self.args.language.plain(keys::GUARD_NO_SHELL, &facts));
     }
 
     fn print(&self) {
@@ -247,37 +298,36 @@ impl CheckResult<'_> {
 /// Collects the child's reports until it exits or the time is up. The error says why the check did
 /// not run to its end.
 fn supervise_checker(args: &Args, result: &mut CheckResult<'_>) -> Result<(), String> {
-    let (language, timeout) = (args.language, args.guard.timeout);
+    let language = args.language;
     let failed = |error: io::Error| {
         language.plain(keys::GUARD_NO_PROCESS, &facts! { why = error.to_string() })
     };
     exit_on_termination_signal().map_err(failed)?;
     let (mut child, reports) = spawn_checker(&args.guard).map_err(failed)?;
     loop {
-        let patience = if result.is_writing {
-            LONGEST_TIMEOUT
-        } else {
-            result.deadline.saturating_duration_since(Instant::now())
-        };
-        match reports.recv_timeout(patience) {
-            Ok(Report::Writing) => {
-                result.add(Report::Writing);
-                child
-                    .stdin
-                    .iter_mut()
-                    .try_for_each(|input| writeln!(input))
-                    .map_err(failed)?;
-            }
-            Ok(report) => result.add(report),
+        let report = match reports.recv_timeout(result.time_left()) {
+            Ok(report) => report,
             Err(RecvTimeoutError::Disconnected) => break,
             Err(RecvTimeoutError::Timeout) => {
                 // A process that waits for a dead disk does not end when it is killed.
                 if child.kill().is_ok() {
                     collect_last_reports(&reports, result, &mut child);
                 }
-                let seconds = timeout.as_secs_f64().to_string();
-                return Err(language.plain(keys::GUARD_TIMEOUT, &facts! { seconds = seconds }));
+                let key = match args.guard.timeout {
+                    Some(_) => keys::GUARD_TIMEOUT,
+                    None => keys::GUARD_STALLED,
+                };
+                return Err(language.plain(key, &facts! { seconds = args.guard.wait_seconds() }));
             }
+        };
+        let awaits_answer = matches!(report, Report::Ready | Report::Writing);
+        result.patience.note_report(Instant::now());
+        result.add(report);
+        if awaits_answer && !result.time_left().is_zero() {
+            let mut input = child.stdin.iter_mut();
+            input
+                .try_for_each(|input| writeln!(input))
+                .map_err(failed)?;
         }
     }
     match child.wait().map_err(failed)? {

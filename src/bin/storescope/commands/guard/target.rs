@@ -2,57 +2,131 @@
 //! the version. Given options win.
 
 use super::broker_command::BrokerCommand;
+use super::checker::Failure;
 use crate::args::Args;
 use crate::settings_file::{SettingsFile, apply_version, version_among};
 use crate::{flags, host};
 use std::path::{Path, PathBuf};
+use std::{fs, io};
+use storescope::broker::{BadRequest, RecoveryOptions};
 use storescope::facts;
 use storescope::input::SUPPORTED;
 use storescope::language::keys;
+use storescope::store::Store;
 use storescope::store::host::Host;
 
-/// Fills in `args`, and returns the reasons why the broker may use other files than those at its
-/// paths. The error says why there is nothing to check.
-pub fn complete(args: &mut Args) -> Result<Vec<String>, String> {
+/// Why the broker may use other files than those at the paths of the arguments.
+#[derive(Default)]
+pub struct Gaps {
+    /// These have a harmless explanation, such as a first startup.
+    pub doubts: Vec<String>,
+    /// These mean that a part of the startup is not checked.
+    pub blind_spots: Vec<String>,
+    /// The broker's directories outside those paths.
+    pub unread_directories: Vec<PathBuf>,
+}
+
+/// Fills in `args`. The error says why there is nothing to check.
+pub fn complete(args: &mut Args) -> Result<Gaps, Failure> {
+    require_known_version(&args.options)?;
     let command = BrokerCommand::parse(&args.guard.command);
-    let mut doubts = Vec::new();
-    let file = match (&args.guard.settings_file, &command.settings) {
-        (Some(given), _) => Some(SettingsFile::read(given)?),
-        (None, Some(found)) => match SettingsFile::read(found) {
-            Err(why) if !args.paths.is_empty() => {
-                doubts.push((args.language).plain(keys::GUARD_NO_SETTINGS, &facts! { why = why }));
-                None
-            }
-            read => Some(read?),
-        },
-        (None, None) => None,
-    };
+    let mut gaps = Gaps::default();
+    let file = read_settings(args, &command, &mut gaps)?;
     let jars = command.jars();
     let mut brokers = SUPPORTED.0.iter();
     let of_command = brokers.find_map(|broker| version_among(*broker, &jars));
     apply_version(&mut args.options, of_command);
     match file {
-        Some(file) => doubts.extend(apply_settings(args, &file, &command)?),
+        Some(file) => apply_settings(args, &file, &command, &mut gaps)?,
         None if args.paths.is_empty() => {
-            return Err(args.language.plain(keys::GUARD_NO_STORE, &facts! {}));
+            return Err(args.language.plain(keys::GUARD_NO_STORE, &facts! {}).into());
         }
         None => {}
     }
     if let Some(installed) = args.options.installed.clone() {
         repeat_option(args, flags::BROKER, installed.release);
     }
-    Ok(doubts)
+    Ok(gaps)
 }
 
-/// Applies the settings, and takes the directories from them unless some are given. Returns a
-/// sentence for each directory that they name and that will not be read, or may be the wrong one.
+/// Fails if no broker has the given version. A new store is never simulated, so the mistake would
+/// otherwise show only at the next startup.
+fn require_known_version(given: &RecoveryOptions) -> Result<(), Failure> {
+    let Some(asked) = given.release.clone() else {
+        return Ok(());
+    };
+    let options = RecoveryOptions {
+        release: Some(asked.clone()),
+        ..RecoveryOptions::default()
+    };
+    let is_unknown = SUPPORTED.0.iter().all(|broker| {
+        let startup = broker.simulate_startup(&Store::default(), &options, false, &mut drop);
+        matches!(startup, Err(BadRequest::Release { .. }))
+    });
+    if is_unknown {
+        return Err(Failure::of_request(&BadRequest::Release { asked }, given));
+    }
+    Ok(())
+}
+
+/// Reads the file of `--conf`, or else that of the command.
+fn read_settings(
+    args: &Args,
+    command: &BrokerCommand,
+    gaps: &mut Gaps,
+) -> Result<Option<SettingsFile>, Failure> {
+    let defaults = || {
+        command
+            .broker_with_defaults()
+            .map(SettingsFile::of_defaults)
+    };
+    let given = args.guard.settings_file.as_ref();
+    let Some(path) = given.or(command.settings.as_ref()) else {
+        return Ok(defaults());
+    };
+    let why = match SettingsFile::read(path) {
+        Ok(file) => return Ok(Some(file)),
+        Err(why) => why,
+    };
+    let is_unreadable = is_unreadable(path);
+    if given.is_some() && !is_unreadable {
+        return Err(Failure::WrongArgument(why));
+    }
+    if let Some(defaults) = defaults().filter(|_| given.is_none()) {
+        return Ok(Some(defaults));
+    }
+    if args.paths.is_empty() {
+        return Err(why.into());
+    }
+    // An absent file may be named with a shell variable, for which PATH is the documented remedy.
+    let reasons = if is_unreadable {
+        &mut gaps.blind_spots
+    } else {
+        &mut gaps.doubts
+    };
+    reasons.push((args.language).plain(keys::GUARD_NO_SETTINGS, &facts! { why = why }));
+    Ok(None)
+}
+
+/// Returns true if a permission or the disk keeps a file from being read.
+fn is_unreadable(path: &Path) -> bool {
+    use io::ErrorKind::{NotADirectory, NotFound};
+    match path.metadata() {
+        Ok(meta) => meta.is_file() && fs::read(path).is_err(),
+        Err(error) => !matches!(error.kind(), NotFound | NotADirectory),
+    }
+}
+
+/// Applies the settings, and takes the directories from them unless some are given. Adds a gap
+/// for each directory that they name and that will not be read, or may be the wrong one.
 fn apply_settings(
     args: &mut Args,
     file: &SettingsFile,
     command: &BrokerCommand,
-) -> Result<Vec<String>, String> {
+    gaps: &mut Gaps,
+) -> Result<(), String> {
     let effective = file.with_overrides(&command.effective_overrides())?;
-    if args.guard.settings_file.is_none() {
+    if args.guard.settings_file.is_none() && !file.path.as_os_str().is_empty() {
         repeat_option(args, flags::CONF, file.path.to_string_lossy().into_owned());
     }
     // A printed command needs only the overrides that matter, and must not show a password.
@@ -70,25 +144,38 @@ fn apply_settings(
 
     // The directories depend on the version.
     let host = locate(args);
+    let language = args.language;
     if args.paths.is_empty() {
         host::require_literal(&host)?;
+        let mut paths = host.paths().into_iter();
+        if let Some(path) = paths.find(|path| command.changes_directory && path.is_relative()) {
+            let facts = facts! { path = path.display().to_string() };
+            (gaps.blind_spots).push(language.plain(keys::GUARD_OTHER_DIRECTORY, &facts));
+        }
         args.paths = host.input_paths();
-        let describe =
-            |path| (args.language).plain(keys::GUARD_INFERRED_EMPTY, &facts! { path = path });
-        let doubts = inferred_empty_directories(&host, command)
-            .map(describe)
-            .collect();
+        let describe = |path| language.plain(keys::GUARD_INFERRED_EMPTY, &facts! { path = path });
+        (gaps.doubts).extend(inferred_empty_directories(&host, command).map(describe));
         args.host = Some(host);
-        return Ok(doubts);
+        return Ok(());
     }
-    let named = host.paths();
+    for path in host.paths() {
+        if !is_unread(&path, &args.paths) {
+            continue;
+        }
+        let facts = facts! { path = path.display().to_string() };
+        let reason = language.plain(keys::GUARD_UNREAD_DIRECTORY, &facts);
+        // PATH is the documented way to correct a default, or a path that shell text may change.
+        let mut named = host.directories.iter().filter(|named| !named.is_default);
+        let is_certain = !command.is_scripted && named.any(|named| Path::new(&named.path) == path);
+        if is_certain && host::has_files(&path) {
+            gaps.blind_spots.push(reason);
+            gaps.unread_directories.push(path);
+        } else {
+            gaps.doubts.push(reason);
+        }
+    }
     args.host = Some(host).filter(|it| host::is_certainly_at(it, &args.paths));
-    let unread = named.iter().filter(|it| is_unread(it, &args.paths));
-    let describe = |directory: &PathBuf| {
-        let facts = facts! { path = directory.display().to_string() };
-        args.language.plain(keys::GUARD_UNREAD_DIRECTORY, &facts)
-    };
-    Ok(unread.map(describe).collect())
+    Ok(())
 }
 
 /// Yields the directories that have no files, and that no plain setting names.
