@@ -137,6 +137,7 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
     (
         "A failure is the answer to a question, such as whether a file is intact, or becomes the function's own error.",
         &[
+            ("bin/storescope/output_file", "read"),
             ("kafka/format/record", "next_fields"),
             ("kafka/open/ids", "is_listed"),
             ("kafka/repairs/mod", "topic_id"),

@@ -58,14 +58,14 @@ fn a_node_can_come_from_a_pipe_and_an_incomplete_repair_is_not_verified() {
 /// Each node of the real cluster had lost another tail, and a shorter one truncated the others.
 #[test]
 fn a_repair_of_one_node_does_not_clear_the_others() {
-    let cluster = Cluster::with_nodes("kafka-mixed-tails", "n1 n2 n3");
+    let cluster = Cluster::unpack("kafka-mixed-tails");
     let mut command = String::new();
     // The second run finds nothing to change on the first node.
     for undo in ["first.zip", "second.zip"] {
         let output = cluster.run(&format!("repair --in-place --undo {undo}"));
         let text = printed(&output);
         assert_eq!(output.status.code(), Some(1), "{text}");
-        assert!(text.contains("n2, n3 are not ready"), "{text}");
+        assert!(text.contains("n2/data, n3/data are not"), "{text}");
         assert!(!text.contains("Start the"), "{text}");
         let mut lines = crate::support::scratch::stdout(&output).lines();
         command = lines.find(|it| it.contains("--all-nodes")).unwrap().into();

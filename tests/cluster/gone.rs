@@ -112,7 +112,11 @@ fn a_slave_is_promoted_if_its_master_is_gone() {
     let cluster = Cluster::with_nodes("rocketmq-master-behind", "s/store");
     let said = cluster.expect("replicas --gone 0", 1);
     assert!(shows(&said, "cluster.step.promote"), "{said}");
-    assert!(shows(&said, "cluster.step.resend-possibly-stale"), "{said}");
+    assert_eq!(said.matches("send again").count(), 1, "{said}");
+    // Even a slave that was shut down cleanly may have lagged.
+    fs::remove_file(cluster.path("s/store/abort")).unwrap();
+    let said = cluster.expect("replicas --gone 0", 1);
+    assert!(said.contains("send again what they sent since"), "{said}");
 }
 
 /// The slave's own plan truncated at the damage, to fetch the rest from a master that is gone.

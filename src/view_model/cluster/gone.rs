@@ -46,7 +46,12 @@ impl ClusterWords<'_> {
 
     /// Says what producers must send again because only the node that is gone may have had it.
     pub(super) fn steps_for_stale_logs(&self) -> Vec<DescribedStep> {
-        let gone = &self.diagnosis.comparison.gone;
+        let comparison = self.diagnosis.comparison;
+        // After a crash, the step for the producers already covers the one commit log.
+        if !comparison.has_partitions && comparison.resend_from_ms.is_some() {
+            return Vec::new();
+        }
+        let gone = &comparison.gone;
         let known = self.indexes_where(|problem| problem.cause == ClusterCause::StaleSurvivors);
         let kinds = [
             (&gone.stale, keys::CLUSTER_STEP_RESEND_STALE, known),

@@ -65,7 +65,9 @@ impl ClusterWords<'_> {
         let absent = self.indexes_where(|problem| problem.cause == ClusterCause::Absent);
         let is_blocked = diagnosis.needs(Need::Obstacle);
         let may_lack_nodes = comparison.is_membership_unknown && absent.is_empty() && !is_blocked;
-        let resends = comparison.resend_from_ms.is_some() && !is_blocked;
+        // A slave can lack the last messages of a master that is gone, however it stopped.
+        let may_lag = !comparison.has_partitions && !comparison.gone.possibly_stale.is_empty();
+        let resends = comparison.resend_from_ms.is_some() && !is_blocked && !may_lag;
         let question = |text, ask, problems, other_answer| OpenQuestion {
             text: step(self.sentence(text, facts! {}), problems, []),
             ask: self.sentence(ask, facts! {}),
