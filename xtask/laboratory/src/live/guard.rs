@@ -5,7 +5,7 @@ use crate::{Result, oracle::Broker, workspace};
 use std::path::{self, Path};
 
 pub const EXIT_HELD: i32 = 4;
-pub const UNDECIDED: &str = "storescope guard could not decide";
+pub const UNDECIDED: &str = "its startup could not be checked";
 
 /// Returns the arguments of `env` that run `guard` with the example of `--check-replicas`.
 pub fn words(program: &Path, setup: &Setup, cluster: &Cluster) -> Result<Vec<String>> {

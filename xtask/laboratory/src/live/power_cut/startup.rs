@@ -102,7 +102,7 @@ impl Startup<'_> {
             for (host, node) in hosts.iter().zip(&mut nodes) {
                 let (status, output) = (node.status()?, node.output()?);
                 if output.contains(UNDECIDED) {
-                    return Err(node.failure("started unchecked"));
+                    return Err(node.failure("was not checked"));
                 }
                 all_are_up &= output.contains(self.cluster.started_message());
                 let Some(status) = status else { continue };

@@ -59,13 +59,13 @@ pub(super) fn run_trial(
         if node.status()?.and_then(|status| status.code()) != Some(EXIT_HELD) {
             return Err(node.failure("did not start"));
         }
+        if node.output()?.contains(UNDECIDED) {
+            return Err(node.failure("was not checked"));
+        }
         row.cells.push("held".into());
         return guard::token(&node.output()?).map(drop);
     }
     let log = node.output()?;
-    if log.contains(UNDECIDED) {
-        return Err(node.failure("started unchecked"));
-    }
     let action = if folder.join("undo").exists() {
         "repaired"
     } else {
