@@ -5,6 +5,7 @@ mod hidden_messages;
 #[cfg(target_os = "linux")]
 mod host_down;
 mod lost_metadata;
+mod open_files;
 mod other_nodes;
 mod process;
 mod property;

@@ -3,7 +3,7 @@
 use super::message::{Wording, paths_of};
 use super::replica_check::AwaitedLog;
 use super::target::Gaps;
-use super::{Report, patience, repair, saved, target, undecided};
+use super::{Report, open_files, patience, repair, saved, target, undecided};
 use crate::args::Args;
 use crate::commands::repair::unattended::Repairer;
 use crate::exit::await_parent;
@@ -197,6 +197,9 @@ fn decide(
         // A file that was not read may hide a truncation.
         failed_reads::require_none(analysis.store(), args.language)?;
         require_no_blind_spot(gaps)?;
+        if quick.has_crashed().map_err(text_of)? {
+            open_files::require_enough(&analysis, outcome, args.language)?;
+        }
         let has_doubts = !gaps.doubts.is_empty();
         report_start(&wording, decision, has_doubts, &quick, &analysis)
     };

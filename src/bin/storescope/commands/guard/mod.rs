@@ -19,6 +19,7 @@
 mod broker_command;
 mod checker;
 mod message;
+mod open_files;
 mod patience;
 mod repair;
 mod replica_check;
