@@ -27,7 +27,7 @@ pub(super) fn resume_point(
     lost_commit: Option<&OffsetCommit>,
 ) -> Result<NextDelivery, ReadError> {
     let mut next = next_delivery(broker, log, commit, lost_commit)?;
-    if commit.offset > log.end {
+    if [reasons::K_BEHIND_LOG, reasons::K_CUT_BACK].contains(&next.why.id.as_str()) {
         let first = first_unread_offset(broker, log, commit)?;
         let unread = log.end.saturating_sub(first);
         if unread > 0 {
@@ -39,8 +39,8 @@ pub(super) fn resume_point(
     Ok(next)
 }
 
-/// Returns the first offset that a group cannot have received, if its `commit` is past the end of
-/// the log. A log is truncated or created again only between two leader epochs, so that offset
+/// Returns the first offset that a group cannot have received, if the log has lost records that
+/// precede its `commit`. A log is truncated or created again only between two leader epochs, so that offset
 /// begins the first epoch that is newer than the commit.
 fn first_unread_offset(
     broker: &mut StartupContext<'_>,
