@@ -143,12 +143,19 @@ impl ClusterNode {
         })
     }
 
+    /// Returns the analysis of the staged store, for a node that has the only copy.
+    fn staged_alone(&mut self) -> Rc<Analysis> {
+        self.staged(Some(1), false)
+    }
+
     /// Returns the analysis of the staged store, for a node with this many copies of its data.
-    fn staged(&mut self, replicas: Option<u32>) -> Rc<Analysis> {
+    fn staged(&mut self, replicas: Option<u32>, has_equal_replicas: bool) -> Rc<Analysis> {
         let (revision, known) = &self.staged;
-        if *revision != self.logs.revision || known.options.replicas != replicas {
+        let known = (known.options.replicas, known.options.has_equal_replicas);
+        if *revision != self.logs.revision || known != (replicas, has_equal_replicas) {
             let options = RecoveryOptions {
                 replicas,
+                has_equal_replicas,
                 may_have_other_nodes: true,
                 ..self.original.options.clone()
             };
@@ -163,12 +170,17 @@ impl ClusterNode {
     /// much else about a startup, so those nodes keep theirs.
     fn staged_for(&mut self, detail: Detail) -> Rc<Analysis> {
         let given = self.original.options.replicas;
-        self.staged(match detail {
-            Detail::Entries | Detail::Startup => self.staged.1.options.replicas,
-            Detail::ProblemsOfEqualCopy if self.logs.identity().has_partitions => Some(1),
-            Detail::ProblemsOfOnlyCopy => Some(1),
-            Detail::Problems | Detail::ProblemsOfEqualCopy => given,
-        })
+        let latest = &self.staged.1.options;
+        match detail {
+            Detail::Entries | Detail::Startup => {
+                self.staged(latest.replicas, latest.has_equal_replicas)
+            }
+            Detail::ProblemsOfEqualCopy if !self.logs.identity().has_partitions => {
+                self.staged(given, true)
+            }
+            Detail::ProblemsOfEqualCopy | Detail::ProblemsOfOnlyCopy => self.staged_alone(),
+            Detail::Problems => self.staged(given, false),
+        }
     }
 
     fn summary(&mut self, detail: Detail, progress: OnProgress<'_>) -> Result<NodeSummary> {
@@ -221,7 +233,7 @@ impl ClusterNode {
     /// Exports the delayed, timed and transactional messages whose delivered copy no node has, from
     /// their originals. A commit log with fillers no longer shows that loss.
     fn export_originals(&mut self, progress: OnProgress<'_>) -> Result<()> {
-        let analysis = self.staged(Some(1));
+        let analysis = self.staged_alone();
         let diagnosis = analysis.diagnosis(progress);
         let diagnosis = diagnosis.map_err(|why| failed(&self.name, why))?;
         // The step that exports the other lost messages finds these too.
@@ -268,7 +280,7 @@ impl ClusterNode {
 
     /// Returns the edits of the best repair for a node that has the only copy.
     fn repair_of_only_copy(&mut self, progress: OnProgress<'_>) -> Result<Vec<Edit>> {
-        let analysis = self.staged(Some(1));
+        let analysis = self.staged_alone();
         let plans = analysis
             .plans(progress)
             .map_err(|why| failed(&self.name, why))?;
