@@ -29,6 +29,8 @@ pub mod invariants;
 #[cfg(unix)]
 mod laws;
 #[cfg(unix)]
+mod lost_tails;
+#[cfg(unix)]
 mod many_damaged_files;
 #[cfg(unix)]
 mod many_faults;

@@ -16,7 +16,7 @@ use storescope::language::Language;
 const TABLE: &str = "tests/model/findings.tsv";
 const UNTESTED: &str = "untested";
 /// The number of untested findings. Never raise it: a new finding needs a case or a test.
-const UNTESTED_COUNT: usize = 58;
+const UNTESTED_COUNT: usize = 57;
 
 /// Returns the ids of all findings. The build makes sure that each has a text.
 fn all_ids() -> BTreeSet<&'static str> {
