@@ -109,6 +109,10 @@ struct LossPart {
 impl GuardVerdict {
     /// Judges the problems of `plan`. `fingerprints` identify the data that they lose.
     pub(crate) fn new(outcome: &Outcome, plan: Plan, mut fingerprints: Fingerprints) -> Self {
+        // A broker that exits runs neither retention nor the transaction check.
+        if outcome.end.fails() {
+            (fingerprints.expired, fingerprints.expired_as_leader) = Default::default();
+        }
         let problems = plan.problems.as_deref().unwrap_or_default();
         let total: Cost = problems.iter().flat_map(|it| &it.as_it_is).sum();
         let destruction = Destruction {

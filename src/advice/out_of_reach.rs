@@ -27,9 +27,9 @@ impl OutOfReach<'_> {
 /// Returns those of the `problems` that are certain, and whose harm is still to come. A broker that
 /// fails serves nothing, and so takes no new messages either.
 pub(super) fn out_of_reach<'p>(outcome: &Outcome, problems: &'p [Problem]) -> Vec<OutOfReach<'p>> {
+    let serves = outcome.end.gets_ready() && !outcome.end.fails();
     let is_harmful = |problem: &&Problem| {
-        is_fork(problem)
-            || outcome.end.gets_ready() && problem.origin <= Origin::Downtime && !is_past(problem)
+        is_fork(problem) || serves && problem.origin <= Origin::Downtime && !is_past(problem)
     };
     let harmful = problems.iter().filter(is_harmful);
     harmful
