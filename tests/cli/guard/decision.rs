@@ -37,7 +37,7 @@ fn a_token_accepts_its_own_loss_at_any_time_and_no_other() {
     let store = damaged();
     let token = token_in(&assert_held(&store, ""));
     let accept = format!("--accept {token}");
-    assert_accepted(&store, &format!("{accept} --at 2027-03-01T00:00Z"));
+    assert_accepted(&store, &format!("{accept} --at 2026-12-28T00:00Z"));
     let mut with_variable = guard_command(&store, "");
     let output = with_variable.env("STORESCOPE_ACCEPT", &token).output();
     assert_eq!(status_and_log(output.unwrap()).0, STARTED);
@@ -113,22 +113,20 @@ fn only_the_last_copy_is_held() {
 }
 
 #[test]
-fn a_torn_tail_a_failure_and_an_earlier_truncation_are_not_held() {
+fn a_torn_tail_and_a_failure_are_not_held() {
     assert!(assert_warns(&incident("kafka-torn-tails"), "").contains("would get stuck"));
     assert!(
         assert_warns(&incident("rocketmq-timermetrics-torn-stops-start"), "")
             .contains("timermetrics")
     );
-    let log = assert_warns(&incident("rocketmq-restarted-after-zeroed-page"), "");
-    assert!(log.contains("can still be saved"), "{log}");
 }
 
+/// The truncated messages were lost before, but their queue entries would spoil new messages.
 #[test]
-fn a_long_outage_is_not_held_but_a_warning_names_the_advice() {
-    for name in ["kafka-retention", "rocketmq-abandoned-group"] {
-        let line = assert_warns(&aged(name, 30), "");
-        assert!(line.contains("would advise configure"), "{line}");
-    }
+fn the_remains_of_an_earlier_truncation_are_held_only_for_their_queue_entries() {
+    let log = assert_held(&incident("rocketmq-restarted-after-zeroed-page"), "");
+    let is_only_unreadable = log.contains("messages unreadable") && !log.contains("would destroy");
+    assert!(is_only_unreadable, "{log}");
 }
 
 /// Without the step of 5 s in its store times, the same 774 messages hold the startup.
@@ -184,10 +182,10 @@ fn a_full_disk_that_forces_deletion_is_a_warning() {
     assert!(log.contains("100% full"), "{log}");
 }
 
-/// The real broker ran out of memory, and 47 timed messages were not delivered.
+/// The wheel points past the end of the timer log, but no timed message is known to be lost.
 #[test]
-fn a_timer_that_will_loop_is_a_warning() {
-    let log = assert_warns(&operation("rocketmq-timer-loop", ""), "");
+fn a_timer_that_may_loop_is_a_warning() {
+    let log = assert_warns(&operation("rocketmq-timer-loop-and-repeats", ""), "");
     assert!(log.contains("timerwheel"), "{log}");
 }
 

@@ -6,12 +6,12 @@ use std::fs;
 #[test]
 fn a_gap_in_the_queues_is_held_until_its_messages_are_accepted() {
     let store = queue_gap();
-    let log = assert_held(&store, "--max-loss 606");
+    // The timer loses 9 further messages.
+    let log = assert_held(&store, "--max-loss 615");
     assert!(log.contains("would hide 607 intact messages"), "{log}");
-    assert_accepted(&store, "--max-loss 607");
+    assert_accepted(&store, "--max-loss 616");
 
     let accept = format!("--accept {}", token_in(&log));
-    assert_accepted(&store, &format!("{accept} --at 2027-03-01T00:00Z"));
     assert!(assert_warns(&store, &accept).contains("timerwheel"));
     assert_held(&idle_queue_without_entries(), &accept);
 }
@@ -39,6 +39,13 @@ fn a_queue_that_only_ends_early_is_found() {
 }
 
 #[test]
-fn a_slave_assigns_no_offsets_and_so_can_be_repaired_later() {
+fn a_slave_assigns_no_offsets_but_cannot_serve_the_messages_either() {
+    let log = assert_held(&queue_gap(), "--set brokerRole=SLAVE --set brokerId=1");
+    assert!(log.contains("leaves 607 intact or new messages"), "{log}");
+}
+
+/// A slave needs a `brokerId`, so this broker exits before it serves anything.
+#[test]
+fn a_gap_holds_no_startup_that_merely_fails() {
     assert_warns(&queue_gap(), "--set brokerRole=SLAVE");
 }

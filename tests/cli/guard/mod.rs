@@ -7,6 +7,7 @@ mod host_down;
 mod lost_metadata;
 mod open_files;
 mod other_nodes;
+mod outage;
 mod process;
 mod property;
 #[cfg(target_os = "linux")]
@@ -14,6 +15,7 @@ mod recipes;
 mod repair;
 mod target;
 mod undecided;
+mod unreadable;
 
 use crate::support::incidents::{incident, operation, zero_middle_page};
 use crate::support::scratch::{STARTUP_TIME, Scratch};
