@@ -114,6 +114,7 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
         "The error has already become a finding, or the caller of this function reports the same error.",
         &[
             ("input/archives", "open_archive"),
+            ("bin/storescope/commands/guard/target", "read"),
             ("bin/storescope/settings_file", "read"),
             ("analysis/what_if", "count_losses"),
             ("store/disk/mod", "open"),

@@ -111,8 +111,8 @@ fn is_queue_folder(path: &StorePath) -> bool {
     *path == queues || path.below(&queues).is_some()
 }
 
-/// Returns true for an entry whose content the broker never reads, although it is among the broker's
-/// own. In the folders of the log, of a queue and of the index, the broker loads every file.
+/// Returns true for an entry whose content the broker never reads, although it is among its own
+/// files. In the folders of the log, of a queue and of the index, the broker loads every file.
 pub(crate) fn is_foreign_entry(store: &Store, path: &StorePath) -> bool {
     let parts: Vec<&str> = path.as_str().split('/').collect();
     let is_among =

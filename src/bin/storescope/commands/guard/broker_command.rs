@@ -5,8 +5,6 @@ use crate::settings_file::{UNKNOWN_VALUE, file_names, jars_of_installation};
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::{env, fs};
-use storescope::broker::BrokerModel;
-use storescope::input::SUPPORTED;
 
 const KAFKA_SCRIPT: &str = "kafka-server-start";
 /// The last is also the name of the native program.
@@ -75,9 +73,9 @@ impl BrokerCommand {
         found
     }
 
-    /// Returns the broker if it runs with the default of every setting that concerns its store,
-    /// because it is given no file, or one that sets none of them.
-    pub fn broker_with_defaults(&self) -> Option<&'static dyn BrokerModel> {
+    /// Returns the broker's name if it runs with the default of every setting that concerns its
+    /// store, because it is given no file, or one that sets none of them.
+    pub fn broker_with_defaults(&self) -> Option<&'static str> {
         let sets_no_path = |file: &PathBuf| {
             let text = file.is_file().then(|| fs::read(file));
             text.is_some_and(|text| {
@@ -86,8 +84,7 @@ impl BrokerCommand {
         };
         let has_defaults =
             self.lacks_settings || self.is_rocketmq && self.settings.iter().any(sets_no_path);
-        let mut brokers = SUPPORTED.0.iter().copied();
-        brokers.find(|broker| has_defaults && broker.info().name == ROCKETMQ)
+        has_defaults.then_some(ROCKETMQ)
     }
 
     /// Returns the names of the files on the command's class path.

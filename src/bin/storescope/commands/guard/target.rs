@@ -76,9 +76,9 @@ fn read_settings(
     gaps: &mut Gaps,
 ) -> Result<Option<SettingsFile>, Failure> {
     let defaults = || {
-        command
-            .broker_with_defaults()
-            .map(SettingsFile::of_defaults)
+        let name = command.broker_with_defaults()?;
+        let broker = SUPPORTED.0.iter().find(|broker| broker.info().name == name);
+        Some(SettingsFile::of_defaults(*broker?))
     };
     let given = args.guard.settings_file.as_ref();
     let Some(path) = given.or(command.settings.as_ref()) else {
