@@ -125,17 +125,25 @@ pub(crate) fn is_brokers_own_directory(store: &Store) -> bool {
         && (store.host.is_some() || is_set(BROKER_NAME) || is_set(CLUSTER_NAME))
 }
 
-/// Returns true if the first messages name changing store hosts. A broker writes its own address
-/// into every message, whereas a program that embeds the store passes any, and has no `config/`.
-/// A failed read shows nothing here, and the store reports it.
+/// Returns true if a program has embedded the store, as for the lessons, so that it never had a
+/// `config/`. Its log files are too small for a broker, or its first messages name changing store
+/// hosts, whereas a broker writes its own address. The store itself reports a failed read.
 fn is_embedded(store: &Store) -> bool {
+    /// No message can be larger than a log file, so a broker with smaller ones is of no use.
+    const MIN_FILE_BYTES: u64 = 64 << 10;
     const SAMPLED_MESSAGES: usize = 16;
     /// A broker's address can change at a restart, and a slave can get another master.
     const MAX_CHANGES: usize = 3;
     /// The bytes of a record before its store host, apart from the born host.
     const BEFORE_STORE_HOST: i32 = 56;
+    let files = records::commit_log_files(store);
+    let sizes = files.iter().filter_map(|(_, path)| store.get(path));
+    let largest = sizes.map(|file| file.size()).max();
+    if largest.is_some_and(|size| size < MIN_FILE_BYTES) {
+        return true;
+    }
     let mut hosts = Vec::new();
-    for (start, path) in records::commit_log_files(store) {
+    for (start, path) in files {
         let Some(file) = store.get(&path).filter(|_| hosts.len() < SAMPLED_MESSAGES) else {
             break;
         };
