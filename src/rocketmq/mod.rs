@@ -20,6 +20,7 @@
 //! | `former_messages` | which messages belong to a deleted topic, or to a queue that began again |
 //! | `outlived_queues` | the queues that a slave keeps after their topic was deleted |
 //! | [`analysis`] | analysis of the result: losses, hazards and byte totals |
+//! | `earlier_truncation` | the traces of a truncation by an earlier startup |
 //! | [`timer`] | recovery of the timer wheel, and its effect on scheduled messages |
 //! | [`consumer_offsets`] | the offsets at which consumers resume |
 //! | `rehearsal` | whether every reader gets through after the startup |
@@ -30,7 +31,7 @@
 //! | [`check`] | validation of the entire store, including the parts that recovery skips |
 //! | [`repairs`] | repairs that reduce message loss when applied before startup |
 //! | `advisor` | what applications receive after a startup |
-//! | `salvage` | export of messages, earlier truncations and the comparison of replicas |
+//! | `salvage` | export of messages and the comparison of replicas |
 //! | [`writing`] | simulated writes and power failures between two startups |
 //!
 //! Batch queues, the messages of compacted topics and the contents of a RocksDB copy of the queues
@@ -42,6 +43,7 @@ pub mod check;
 pub mod consumer_offsets;
 pub mod contents;
 mod delay_offsets;
+mod earlier_truncation;
 mod early_delivery;
 pub mod format;
 mod former_messages;

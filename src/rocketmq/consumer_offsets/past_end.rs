@@ -15,7 +15,6 @@
 
 use super::tables::{CommittedOffsets, ConfigTables, parse_committed_offsets};
 use crate::broker::advisor::SimulatedStartup;
-use crate::broker::salvage::Salvager as _;
 use crate::collections::{SortedMap, SortedSet};
 use crate::contents::consumer_offsets::{ConsumerOffsets, GroupProgress};
 use crate::contents::rows::RecoveredLogState;
@@ -27,11 +26,10 @@ use crate::model::{Fact, Finding, Scope, Severity};
 use crate::rocketmq::contents::look_up;
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::{fastjson, layout};
-use crate::rocketmq::ids;
 use crate::rocketmq::open::detect_version::read_checkpoint;
 use crate::rocketmq::release::Release;
-use crate::rocketmq::salvage::RocketMqSalvager;
 use crate::rocketmq::startup::metadata::config;
+use crate::rocketmq::{earlier_truncation, ids};
 use crate::store::{ReadError, StorePath};
 use std::cell::OnceCell;
 use std::ops::Range;
@@ -236,8 +234,7 @@ impl<'s> Traces<'s> {
         if let Some(known) = self.earlier_truncation.get() {
             return Ok(*known);
         }
-        let findings =
-            RocketMqSalvager.earlier_truncations(self.startup.found, self.startup.asked)?;
+        let findings = earlier_truncation::findings(self.startup.found)?;
         let truncations = findings
             .iter()
             .filter(|it| it.is(FindingRole::EarlierTruncation));

@@ -4,7 +4,6 @@
 use super::group_identity;
 use super::progress::ProgressMeter;
 use super::staged::{StagedMessageStatus, StagedMessages};
-use super::truncation::EarlierLogTruncation;
 use crate::broker::salvage::{ExportSelection, ExportSummary};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::collections::SortedMap;
@@ -19,6 +18,7 @@ use crate::rocketmq::analysis::losses::identity::MessageForm;
 use crate::rocketmq::consumer_offsets::tables::ConfigTables;
 use crate::rocketmq::contents::inspect::settings_of;
 use crate::rocketmq::contents::key_index::KeyIndex;
+use crate::rocketmq::earlier_truncation::EarlierLogTruncation;
 use crate::rocketmq::format::message::{self, RecordHeaderAndBody, Transaction, property_value};
 use crate::rocketmq::format::{body, topics};
 use crate::rocketmq::options::{BROKER_NAME, Settings};

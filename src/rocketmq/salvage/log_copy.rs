@@ -3,7 +3,6 @@
 
 use super::log_entries::{EntryReader, Framing};
 use super::read_start;
-use super::truncation::EarlierLogTruncation;
 use crate::broker::RecoveryOptions;
 use crate::broker::replication::{EpochStarts, LogFiles, Splice, edits_to_fill_gap, end_of};
 use crate::broker::salvage::{
@@ -18,6 +17,7 @@ use crate::model::result::effects::ReplicationRole;
 use crate::rocketmq::analysis::retention::retention_ms;
 use crate::rocketmq::contents::inspect::settings_of;
 use crate::rocketmq::contents::running::first_store_time_in;
+use crate::rocketmq::earlier_truncation::EarlierLogTruncation;
 use crate::rocketmq::format::{epoch_file, layout};
 use crate::rocketmq::open::replication;
 use crate::rocketmq::options::{ROLE, Settings, file};

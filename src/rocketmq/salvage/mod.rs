@@ -7,10 +7,9 @@ mod log_entries;
 mod log_reader;
 mod progress;
 mod staged;
-mod stale_entries;
-mod truncation;
 
 use super::contents::running::BrokerStateAfterStartup;
+use super::earlier_truncation::{self, EarlierLogTruncation};
 use super::format::broker_identity::{BrokerIdentity, parse_identity};
 use super::format::layout;
 use super::options::{BROKER_NAME, CLUSTER_NAME, DLEDGER_ID};
@@ -34,7 +33,6 @@ use crate::server_log;
 use crate::server_log::explain::ExplainedLine;
 use crate::store::{ReadError, Store, StorePath, read_range};
 use std::collections::BTreeMap;
-use truncation::EarlierLogTruncation;
 
 const LOG_NAME: &str = "commitlog";
 
@@ -78,15 +76,7 @@ impl Salvager for RocketMqSalvager {
         store: &Store,
         _options: &RecoveryOptions,
     ) -> Result<Vec<Finding>, ReadError> {
-        let Some(truncation) = EarlierLogTruncation::find(store)? else {
-            return stale_entries::infer_truncation(store);
-        };
-        let mut findings = truncation.findings(store)?;
-        findings.extend(stale_entries::stale_entries_after_truncation(
-            store,
-            &truncation,
-        )?);
-        Ok(findings)
+        earlier_truncation::findings(store)
     }
 
     fn read_log(

@@ -5,10 +5,10 @@
 //! message was neither rolled back nor recalled.
 
 use super::progress::ProgressMeter;
-use super::truncation::EarlierLogTruncation;
 use crate::collections::SortedMap;
 use crate::model::Progress;
 use crate::rocketmq::analysis::losses::identity::{MessageForm, WaitingMessages};
+use crate::rocketmq::earlier_truncation::EarlierLogTruncation;
 use crate::rocketmq::format::message;
 use crate::rocketmq::format::topics;
 use crate::rocketmq::records::{self, Record, RecordDetail, ScanItem};

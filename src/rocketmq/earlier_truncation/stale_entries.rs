@@ -4,7 +4,7 @@
 //! Such entries remain because the broker does not erase the entries that it truncates, or does not
 //! truncate every queue.
 
-use super::truncation::{EarlierLogTruncation, for_each_intact_record};
+use super::survivors::{EarlierLogTruncation, for_each_intact_record};
 use crate::collections::{Order, SortedMap};
 use crate::decode::Cursor;
 use crate::decode::num::{java_div, long_of, u64_of, usize_of};

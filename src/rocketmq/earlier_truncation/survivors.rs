@@ -25,7 +25,7 @@ use crate::store::{ReadError, Store};
 use std::ops::RangeInclusive;
 
 /// A truncation whose traces are still in the last commit log file.
-pub(super) struct EarlierLogTruncation {
+pub(crate) struct EarlierLogTruncation {
     /// The log offset at which the log was truncated.
     pub offset: i64,
     /// The log offset at which the new messages end.

@@ -1,0 +1,22 @@
+//! Finds the traces that an earlier startup has left when it truncated the commit log.
+
+mod stale_entries;
+mod survivors;
+
+pub(super) use survivors::EarlierLogTruncation;
+
+use crate::model::Finding;
+use crate::store::{ReadError, Store};
+
+/// Reports the latest truncation, from the records that it has left or else from the queues.
+pub(super) fn findings(store: &Store) -> Result<Vec<Finding>, ReadError> {
+    let Some(truncation) = EarlierLogTruncation::find(store)? else {
+        return stale_entries::infer_truncation(store);
+    };
+    let mut findings = truncation.findings(store)?;
+    findings.extend(stale_entries::stale_entries_after_truncation(
+        store,
+        &truncation,
+    )?);
+    Ok(findings)
+}
