@@ -12,6 +12,7 @@ mod args;
 mod broker_version;
 mod clock;
 pub mod commands;
+mod companion_files;
 mod exit;
 mod exported_set;
 mod failed_reads;

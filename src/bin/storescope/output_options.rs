@@ -1,8 +1,7 @@
 //! Reads `-o` and `--force`, and checks every file that the command will write before it reads the
 //! store.
 
-use crate::commands::capsule::CapsuleFiles;
-use crate::commands::report::picture_path;
+use crate::companion_files::{CapsuleFiles, picture_path};
 use crate::flags;
 use crate::grammar::Command;
 use crate::output_file::{NULL_DEVICE, OutputFile, OutputRules};

@@ -4,18 +4,17 @@
 
 use crate::args::Args;
 use crate::clock::now_ms;
+use crate::companion_files::{CapsuleFiles, rules_for_names, sibling_of};
 use crate::exit::{fail, usage_error};
 use crate::input::report_unreadable;
 use crate::output_file::{OutputFile, OutputRules, written_note};
 use crate::progress::with_read_progress;
 use crate::terminal::queue_note;
-use std::ffi::OsStr;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::ExitCode;
 use storescope::Analysis;
 use storescope::analysis::{displaced_names_path, names_file_path};
-use storescope::capsule::pack::PackedCapsule;
 use storescope::facts;
 use storescope::language::keys;
 use storescope::model::result::outcome::EndKind;
@@ -85,7 +84,7 @@ pub fn pack_and_write(
     };
     let files = CapsuleFiles::admit(&rules, &args.paths, output)?;
     let now = now_ms().ok_or("the system clock is set to a time before 1970")?;
-    super::quick::show_for_store(args, &analysis);
+    super::quick::show_for_store(args, analysis);
     let (capsule, outcome) = with_read_progress(|progress| {
         let capsule = analysis.capsule(args.unredacted, now, progress)?;
         Ok((capsule, analysis.outcome(progress)?))
@@ -102,19 +101,6 @@ pub fn pack_and_write(
     Ok(status.code())
 }
 
-/// Returns `case.html` for `case.zip`, and the reverse. The two have the same names file.
-fn sibling_of(output: &Path) -> PathBuf {
-    let is_zip = output.extension() == Some(OsStr::new("zip"));
-    output.with_extension(if is_zip { "html" } else { "zip" })
-}
-
-fn rules_for_names(rules: &OutputRules) -> OutputRules {
-    OutputRules {
-        is_private: true,
-        ..rules.clone()
-    }
-}
-
 /// Before the shared names file is replaced for one capsule, the other gets a copy of its own.
 fn keep_names_of_sibling(args: &Args, output: &Path) -> Result<(), String> {
     let sibling = sibling_of(output);
@@ -129,46 +115,4 @@ fn keep_names_of_sibling(args: &Args, output: &Path) -> Result<(), String> {
         facts! { capsule = sibling.display().to_string(), path = own.display().to_string() };
     queue_note(&args.language.plain(keys::SCREEN_NAMES_MOVED, &facts));
     Ok(())
-}
-
-/// The capsule's file, and those for the real names behind its aliases.
-pub struct CapsuleFiles {
-    capsule: OutputFile,
-    names: Vec<OutputFile>,
-}
-
-impl CapsuleFiles {
-    pub fn admit(rules: &OutputRules, stores: &[PathBuf], output: &Path) -> Result<Self, String> {
-        let capsule = rules.admit(stores, output)?;
-        let mut names = Vec::new();
-        let is_redacted = !rules.is_private;
-        if is_redacted {
-            let mut rules = rules_for_names(rules);
-            let (shared, own) = (names_file_path(output), displaced_names_path(output));
-            if own.exists() {
-                names.push(rules.admit(stores, &own)?);
-            }
-            // The names of the sibling are copied before this file is replaced.
-            if sibling_of(output).is_file() {
-                rules.keeps_content = false;
-                rules.inputs.clear();
-            }
-            names.push(rules.admit(stores, &shared)?);
-        }
-        Ok(Self { capsule, names })
-    }
-
-    /// Writes the capsule, embedded in `page` if there is one, and the real names if any were
-    /// replaced.
-    fn write(&self, capsule: &PackedCapsule, page: Option<&str>) -> Result<(), String> {
-        let mut bytes = Vec::new();
-        match page {
-            Some(page) => capsule.write_page(page, &mut bytes)?,
-            None => capsule.write(&mut bytes)?,
-        }
-        let table = capsule.table_as_json();
-        let names = self.names.iter().filter(|_| !capsule.table.is_empty());
-        let names = names.map(|file| (file, table.as_bytes()));
-        OutputFile::write_all(names.chain([(&self.capsule, bytes.as_slice())]))
-    }
 }

@@ -3,6 +3,7 @@
 use super::replicas::{compare, find_nodes, with_comparison};
 use crate::args::Args;
 use crate::clock::now_ms;
+use crate::companion_files::picture_path;
 use crate::exit::{fail, usage_error};
 use crate::input::{note_about_other_stores, note_ignored_input, report_unreadable};
 use crate::output_file::{OutputFile, written_note};
@@ -169,13 +170,6 @@ impl ReportFiles {
         queue_note(&self.confirmation);
         ExitCode::from(status)
     }
-}
-
-/// Returns the file for the picture of a Markdown report. The extension is appended, so that it is
-/// not the name of another report.
-pub fn picture_path(report: &Path) -> Option<PathBuf> {
-    let format = Format::from_file_name(&report.to_string_lossy());
-    (format == Some(Format::Markdown)).then(|| report.with_added_extension("svg"))
 }
 
 /// Returns the Markdown link target of a report's picture. The angle brackets allow spaces in the
