@@ -289,8 +289,8 @@ impl GuardVerdict {
         self.fingerprints.expired_as_leader.messages
     }
 
-    /// Returns the number of intact or new messages that will be unreadable, if any will. It is 0 if
-    /// they cannot be counted.
+    /// Returns the number of intact or new messages that will be unreadable, if any will. It is 0
+    /// if they cannot be counted.
     #[doc(hidden)]
     pub fn unreadable_messages(&self) -> Option<u64> {
         let part = self.unreadable.as_ref()?;

@@ -87,7 +87,7 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
             ("rocketmq/delay_offsets", "read_delay_queue_offsets"),
             ("rocketmq/format/index_geometry", "read_exact_at read_header"),
             ("rocketmq/format/layout", "bytes_at"),
-            ("rocketmq/mod", "add_duplicate_delivery_findings add_wrong_delay_offset_findings count_early_deliveries keep_irreplaceable_queues required_repair simulate_recovery"),
+            ("rocketmq/mod", "add_duplicate_delivery_findings add_expired_transactions add_wrong_delay_offset_findings count_early_deliveries keep_irreplaceable_queues required_repair simulate_recovery"),
             ("rocketmq/open/auxiliary", "scan_records"),
             ("rocketmq/open/parts", "read_exact_at"),
             ("rocketmq/startup/common/store_log/records", "read_exact_at"),

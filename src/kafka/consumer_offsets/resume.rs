@@ -40,8 +40,8 @@ pub(super) fn resume_point(
 }
 
 /// Returns the first offset that a group cannot have received, if the log has lost records that
-/// precede its `commit`. A log is truncated or created again only between two leader epochs, so that offset
-/// begins the first epoch that is newer than the commit.
+/// precede its `commit`. A log is truncated or created again only between two leader epochs, so
+/// that offset begins the first epoch that is newer than the commit.
 fn first_unread_offset(
     broker: &mut StartupContext<'_>,
     log: &mut ServedPartition,

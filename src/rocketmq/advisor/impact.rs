@@ -377,8 +377,8 @@ impl<'s> ImpactAnalysis<'s> {
         Ok(possibly_deleted_queues(store, faulty))
     }
 
-    /// Returns the queue entries that the startup leaves past the end of the log. They do no harm on
-    /// a follower, which fetches the same messages to the same offsets.
+    /// Returns the queue entries that the startup leaves past the end of the log. They do no harm
+    /// on a follower, which fetches the same messages to the same offsets.
     fn entries_past_end(&self, others: &[Finding]) -> Result<Option<EntriesPastEnd>, ReadError> {
         let startup = self.startup;
         let may_lack_tail = startup.started.outcome.counts.queue_entries_cut > 0

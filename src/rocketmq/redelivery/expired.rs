@@ -58,7 +58,8 @@ impl HalfMessage {
 }
 
 /// Records the transactions that a startup at the time `startup` discards, in the broker's memory
-/// and as a finding. Without `config/`, the progress of the check is unknown and nothing is claimed.
+/// and as a finding. Without `config/`, the progress of the check is unknown and nothing is
+/// claimed.
 pub(crate) fn add_expired_transactions(
     original: &Store,
     recovery: &mut RecoveryResult,
@@ -169,7 +170,8 @@ fn expiry_finding(expired: &[HalfMessage], settings: &Settings, startup: i64) ->
     Some(finding)
 }
 
-/// Returns the repair that sets the retention time to `hours`, so that the check asks the producers.
+/// Returns the repair that sets the retention time to `hours`, so that the check asks the
+/// producers.
 pub(crate) fn keep_transactions(hours: String) -> Repair {
     let edit = Edit::Set {
         setting: RETENTION_SETTING.to_owned(),
