@@ -10,6 +10,7 @@ use crate::input::report_unreadable;
 use crate::output_file::{OutputFile, OutputRules, written_note};
 use crate::progress::with_read_progress;
 use crate::terminal::queue_note;
+use std::ffi::OsStr;
 use std::fs;
 use std::path::Path;
 use std::process::ExitCode;

@@ -10,7 +10,7 @@ use crate::output_file::{OutputFile, written_note};
 use crate::paths::is_stream;
 use crate::progress::with_read_progress;
 use crate::terminal::{EXIT_FAILED, print_error, queue_note, withdraw_note};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::ExitCode;
 use storescope::Analysis;
 use storescope::advice::Status;
