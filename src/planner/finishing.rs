@@ -1,6 +1,8 @@
-//! Adds the repairs that correct offsets to the best plan. They depend on where the queues end, so
-//! they can only be worked out for a plan that is otherwise complete.
+//! Adds the repairs that correct offsets and erase stale entries to the best plan. They depend on
+//! where the log and the queues end, so they can only be worked out for a plan that is
+//! otherwise complete.
 
+use super::growing_plan::GrowingPlan;
 use super::plans::PlanSearch;
 use crate::lab::SimulationError;
 use crate::model::result::plan::{Plan, Repair};
@@ -34,8 +36,13 @@ impl PlanSearch<'_> {
         if admitted.is_empty() {
             return Ok(());
         }
-        let repairs = [finishing.after, admitted].concat();
-        let mut finished = self.start_with_repairs(&repairs, &mut drop)?.0.plan;
+        let mut plan = GrowingPlan::of([finishing.after, admitted].concat());
+        let mut finished = self.start_with_repairs(&plan.repairs, &mut drop)?.0;
+        // Some offsets can be compared with the log only once no queue points past its end.
+        while best.lacks.is_none() && plan.add(finished.next_repair.take()) {
+            finished = self.start_with_repairs(&plan.repairs, &mut drop)?.0;
+        }
+        let mut finished = finished.plan;
         if !finished.is_served() || finished.expect.user_lost() > best.expect.user_lost() {
             return Ok(());
         }

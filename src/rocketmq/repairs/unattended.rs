@@ -22,18 +22,20 @@ const DERIVED: [&str; 11] = [
 
 /// These change other files, and can lose nothing. DLedger's checkpoint only remembers which
 /// entries were committed, and the group's next leader settles that again.
-const HARMLESS: [&str; 2] = [
+const HARMLESS: [&str; 3] = [
+    ids::REPAIR_DELAY_OFFSETS_CORRECTED,
     ids::REPAIR_OFFSETS_LOWERED,
     ids::REPAIR_DLEDGER_CHECKPOINT_AWAY,
 ];
 
 /// Returns the repairs of `plan` that need no operator, or `None` if it depends on any other.
 ///
-/// A correction of `delayOffset.json` is left out. It decides which messages count as delivered,
-/// and no other repair needs it.
+/// A correction of `delayOffset.json` decides which messages count as delivered, and no other
+/// repair needs it. It is left out, unless a lost tail explains why the log lacks those deliveries.
 pub(crate) fn unattended_repairs(plan: &[Repair]) -> Option<Vec<Repair>> {
     let mut repairs = plan.to_vec();
-    repairs.retain(|repair| repair.id != ids::REPAIR_DELAY_OFFSETS_CORRECTED);
+    let has_lost_tail = plan.iter().any(|it| it.id == ids::REPAIR_ENTRIES_ERASED);
+    repairs.retain(|repair| has_lost_tail || repair.id != ids::REPAIR_DELAY_OFFSETS_CORRECTED);
     let is_safe = |repair: &Repair| {
         HARMLESS.contains(&repair.id.as_str()) || repair.edits.iter().all(changes_derived_file)
     };
