@@ -6,7 +6,7 @@
 //! sends the same bytes again.
 
 use super::simulated_release;
-use crate::broker::advisor::SimulatedStartup;
+use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::collections::SortedSet;
 use crate::decode::num::pos_of;
 use crate::facts;
@@ -19,6 +19,7 @@ use crate::rocketmq::open::replication::is_fixed_slave;
 use crate::rocketmq::options::{Settings, is_role_unknown};
 use crate::rocketmq::records::{self, Record, ScanItem};
 use crate::rocketmq::startup::last_store_time;
+use crate::store::find::is_zeros;
 use crate::store::{ReadError, Store};
 
 /// The number of messages after the fragment that are compared with the queues.
@@ -29,24 +30,28 @@ const HEADER_BYTES: u64 = 36;
 /// Reports the fork, if the files prove one. If other nodes were given, the comparison with them
 /// decides instead.
 pub(super) fn finding(
-    startup: &SimulatedStartup<'_>,
+    store: &Store,
+    started: &RecoveryResult,
+    options: &RecoveryOptions,
     settings: &Settings,
 ) -> Result<Option<Finding>, ReadError> {
-    let (store, outcome) = (startup.found, &startup.started.outcome);
-    let is_slave = is_fixed_slave(store, startup.asked, settings);
+    let outcome = &started.outcome;
+    let is_slave = is_fixed_slave(store, options, settings);
     let is_elected = settings.controller_mode || layout::dledger_dir(store).is_some();
-    let may_be_slave = is_slave || is_role_unknown(startup.asked) && !is_elected;
+    let may_be_slave = is_slave || is_role_unknown(options) && !is_elected;
     // Damage that came after the dispatch has queue entries after it. A slave may have dispatched
     // one message whose two parts are from both histories.
     let was_dispatched = outcome.counts.queue_entries_cut > 1;
-    let is_alone = startup.remedies.is_empty() && store.replicas.is_empty();
-    let running = RunningBroker::new(startup.started, &simulated_release(startup.started));
+    let is_alone = store.replicas.is_empty();
+    let running = RunningBroker::new(started, &simulated_release(started));
     let Some(running) = running.filter(|_| may_be_slave && is_alone && !was_dispatched) else {
         return Ok(None);
     };
     let end = running.memory.log.max_offset();
     let stop = running.memory.reput_from.map_or(end, |it| it.min(end));
-    if stop == end && outcome.ledger.cut_readable.bytes == 0 {
+    // A repair may have removed the fragment, but the master would send it again.
+    let next = layout::read_at_offset(store, &layout::log_dir(store), stop, HEADER_BYTES)?;
+    if stop == end && outcome.ledger.cut_readable.bytes == 0 && is_zeros(&next) {
         return Ok(None);
     }
     let later = LaterMessages::read(store, running, stop)?;
@@ -56,7 +61,9 @@ pub(super) fn finding(
     }
     let queues_end_here =
         outcome.counts.queue_entries_cut == 0 && outcome.counts.queue_entries_rebuilt == 0;
-    if !later.repeats_queue_offset && !(is_slave && queues_end_here && is_fragment(store, stop)?) {
+    let is_proved =
+        later.repeats_queue_offset || is_slave && queues_end_here && is_fragment(store, stop)?;
+    if !is_proved {
         return Ok(None);
     }
     let file = layout::locate_offset(store, &layout::log_dir(store), stop);

@@ -3,8 +3,7 @@
 use super::deleted_topics::{UnservedMessages, possibly_deleted_queues};
 use super::witnesses::Witnesses;
 use super::{
-    LossScan, claims, fork, log_end, outliving_consumers, premises, rehearse,
-    visit_annotated_losses,
+    LossScan, claims, log_end, outliving_consumers, premises, rehearse, visit_annotated_losses,
 };
 use crate::broker::RecoveryOptions;
 use crate::broker::advisor::{SimulatedStartup, StartupImpact};
@@ -161,6 +160,7 @@ pub(super) struct ImpactAnalysis<'s> {
     losses: LossTotals,
     defects: QueueDefects,
     skipped: Vec<Finding>,
+    fork: Option<Finding>,
     stops: Stops,
     offsets: ConsumerOffsets,
     /// One finding for each queue or topic that the findings of `offsets` only count.
@@ -217,6 +217,7 @@ impl<'s> ImpactAnalysis<'s> {
             losses,
             defects: scan.defects,
             skipped: scan.skipped,
+            fork: scan.fork,
             stops,
             offsets,
             items,
@@ -236,7 +237,7 @@ impl<'s> ImpactAnalysis<'s> {
         let mut findings = Vec::from_iter(self.findings(write_limit.as_ref()).cloned());
         findings.extend(unset.into_iter().chain(absent_config));
         findings.extend(self.contradictions()?);
-        findings.extend(fork::finding(self.startup, &self.settings)?);
+        findings.extend(self.fork.clone());
         findings.extend(self.unexplained_stop(&findings));
         findings.extend(self.possibly_deleted_topics(&findings)?);
         findings.extend(self.queues_without_history(&findings)?);
@@ -611,6 +612,7 @@ impl<'s> ImpactAnalysis<'s> {
             self.truncates() && count.lost() > 0 && self.startup.remedies.is_empty();
         let has_replica_files = !self.startup.edited.replicas.is_empty();
         match self.role {
+            _ if self.fork.is_some() => None,
             ReplicationRole::Follower if must_fetch => Some(ids::PLAN_NEEDS_MASTER),
             ReplicationRole::Unknown if self.writes_fillers() => Some(ONLY_WITHOUT_REPLICAS),
             ReplicationRole::Elected if self.writes_fillers() && !has_replica_files => {

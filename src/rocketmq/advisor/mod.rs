@@ -218,6 +218,8 @@ pub(super) struct LossScan {
     pub defects: QueueDefects,
     /// The findings that the broker has passed messages that it did not deliver.
     pub skipped: Vec<Finding>,
+    /// The finding that a slave has forked from its master, so that it fetches nothing again.
+    pub fork: Option<Finding>,
 }
 
 /// Passes each lost message to `visit`, marked with whether consumers have already read it and
@@ -236,6 +238,8 @@ pub(super) fn visit_annotated_losses(
         ReplicationRole::Follower => RunningBroker::new(recovery, &release),
         _ => None,
     };
+    let fork = fork::finding(original, recovery, options, &settings)?;
+    let fetching = running_follower.filter(|_| fork.is_none());
     let is_slave = replication::is_fixed_slave(original, options, &settings);
     let faulted = FaultedFiles::of(original, recovery, options);
     let running = RunningBroker::new(recovery, &release);
@@ -249,7 +253,7 @@ pub(super) fn visit_annotated_losses(
         if let Some(Err(error)) = faulted.as_ref().map(|it| it.mark_if_destroyed(&mut loss)) {
             read_error = Some(error);
         }
-        loss.refetched = running_follower.is_some_and(|follower| will_refetch(follower, &loss));
+        loss.refetched = fetching.is_some_and(|follower| will_refetch(follower, &loss));
         let committed = lowest_committed.get(&loss.topic, loss.slot.queue_number());
         loss.split_at_committed(committed, visit);
     };
@@ -289,6 +293,7 @@ pub(super) fn visit_annotated_losses(
     let scan = LossScan {
         defects,
         skipped: skipped.findings,
+        fork,
     };
     read_error.map_or(Ok(scan), Err)
 }
