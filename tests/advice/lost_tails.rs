@@ -40,8 +40,8 @@ fn queue_ends(store: &Scratch, group: &str, topic: &str) -> Vec<i64> {
 }
 
 fn has_finding(store: &Scratch, id: &str) -> bool {
-    let answers = ["recover", "plan"].map(|command| json(store, command).to_string());
-    answers.concat().contains(&format!(r#""id":"{id}""#))
+    let plans = serde_json::to_string(store.open().plans(&mut drop).unwrap()).unwrap();
+    plans.contains(&format!(r#""id":"{id}""#))
 }
 
 const LOG_END: i64 = 1_200_006;
@@ -52,7 +52,10 @@ fn a_repair_erases_the_entries_past_the_end_of_the_log() {
     let store = operation("rocketmq-stale-entries", "").with("--replicas 1");
     assert_eq!(entries_from(&store.store, LOG_END), 87);
     assert!(has_finding(&store, "entries-past-end"));
-    assert_says(&store, &["87 queue entries stay past the end of the log"]);
+    assert_says(
+        &store,
+        &["87 stale queue entries would make new messages unreadable"],
+    );
     assert!(run_printed_repair(&store));
     assert_eq!(entries_from(&store.store, LOG_END), 0);
     assert_eq!(action(&store), "start");
@@ -67,16 +70,16 @@ fn the_entries_alone_call_for_a_repair_unless_the_node_is_a_slave() {
     }
     assert_eq!(action(&store), "repair");
     // A slave fetches the same messages to the same offsets.
-    assert_eq!(action(&store.with("--set brokerRole=SLAVE")), "start");
+    assert_eq!(
+        action(&store.with("--set brokerRole=SLAVE --set brokerId=1")),
+        "start"
+    );
 }
 
 #[test]
 fn a_repair_of_all_nodes_erases_the_entries_of_the_slave_too() {
     let cluster = Cluster::unpack("rocketmq-master-behind");
-    let ends = cluster.comparison()["logs"][0]["nodes"].clone();
-    let ends = ends.as_array().unwrap().iter();
-    let end = ends.map(|it| it["end"].as_i64().unwrap()).min().unwrap();
-    let zeroed_from = end as u64 - 20_000;
+    let zeroed_from: u64 = 1_800_000;
     for store in &cluster.stores {
         for file in fs::read_dir(cluster.path(store).join("commitlog")).unwrap() {
             let file = file.unwrap();
@@ -164,5 +167,5 @@ fn a_kafka_group_resumes_at_the_first_record_since_the_truncation() {
     let offsets = json(&store, "offsets");
     let mut findings = offsets["findings"].as_array().unwrap().iter();
     assert!(findings.any(|it| it["id"] == "k-position-behind-log"));
-    assert_says(&store, &["to 1653. It then receives 3 000 stored records"]);
+    assert_says(&store, &["to 1653. It then receives 3 000 records"]);
 }

@@ -55,23 +55,29 @@ pub(crate) fn find_unread_messages(
     let rows = offsets.groups.iter().filter(|row| !row.is_clients_own);
     let rows = rows.map(|row| ([Scope::group(&row.group), queue_scope(row)], row));
     let rows: SortedMap<_, _> = rows.collect();
-    let mut unread: SortedMap<Scope, u64> = SortedMap::new();
+    let mut totals: SortedMap<Scope, u64> = SortedMap::new();
+    let mut resumed = Vec::new();
     for item in items.iter_mut().filter(|item| is_past_end(item)) {
-        let scopes = item.scopes.first_chunk::<2>();
-        let Some(([group, _], row)) = scopes.and_then(|key| Some((key, rows.get(key)?))) else {
+        let Some(row) = item.scopes.first_chunk::<2>().and_then(|key| rows.get(key)) else {
             continue;
         };
         let end = running.offset_range(&row.topic, row.queue_id).max_offset;
-        let resume = traces.first_unread(row)?;
-        if resume < end {
-            let total = unread.entry(group.clone()).or_default();
-            *total = total.saturating_add(pos_of(end.saturating_sub(resume)));
-            let stored_ms = running.store_time(&row.topic, row.queue_id, resume)?;
-            reword_item(item, resume..end, stored_ms);
+        let unread = traces.first_unread(row)?..end;
+        if !unread.is_empty() {
+            let total = totals.entry(Scope::group(&row.group)).or_default();
+            *total = total.saturating_add(pos_of(end.saturating_sub(unread.start)));
+        }
+        resumed.push((item, *row, unread));
+    }
+    // All queues of a group are one problem.
+    for (item, row, unread) in resumed {
+        if totals.contains_key(&Scope::group(&row.group)) {
+            let stored_ms = running.store_time(&row.topic, row.queue_id, unread.start)?;
+            reword_item(item, unread, stored_ms);
         }
     }
     for finding in offsets.findings.iter_mut().filter(|it| is_past_end(it)) {
-        if let Some(n) = finding.scopes.first().and_then(|group| unread.get(group)) {
+        if let Some(n) = finding.scopes.first().and_then(|group| totals.get(group)) {
             ids::POSITIONS_BEYOND_UNREAD.clone_into(&mut finding.id);
             finding.facts.extend(facts! { n = *n });
         }
@@ -133,8 +139,12 @@ fn reword_item(item: &mut Finding, unread: Range<i64>, stored_ms: Option<i64>) {
         item.facts.extend(facts! { resetTo = resume });
     }
     // The other command searches by time, and may find any of the messages of one millisecond.
-    if let Some(time) = item.facts.remove("force").and(stored_ms) {
-        item.facts.extend(facts! { since = time.saturating_sub(1) });
+    let since = match stored_ms {
+        _ if resume == end => Some(Fact::word("now")),
+        time => time.map(|time| time.saturating_sub(1).into()),
+    };
+    if let Some(since) = item.facts.remove("force").and(since) {
+        item.facts.insert("since".into(), since);
     }
 }
 

@@ -42,7 +42,7 @@ fn a_forked_slave_is_held_although_its_master_leads() {
 fn entries_past_the_end_of_the_log_are_held_until_they_are_erased() {
     let store = operation("rocketmq-stale-entries", "").with("--replicas 1");
     let log = assert_held(&store, "--max-loss 86");
-    assert!(log.contains("87 queue entries stay past the end"), "{log}");
+    assert!(log.contains("87 stale queue entries"), "{log}");
     assert_accepted(&store, "--max-loss 87");
 
     let (status, log) = guard(&store, "--repair undo");
