@@ -329,14 +329,15 @@ done"#;
     host.0.nodes = vec![".".to_owned()];
     let answer = host.json("recover --replicas 1");
     assert_eq!(answer["problems"][0]["id"], "k-zookeeper-other-cluster");
-    assert!(commands(&answer)[1].contains("zookeeper-shell.sh"));
+    // The current folder is the input, so the script is written above it.
+    assert!(commands(&answer)[1].ends_with("zookeeper-shell.sh sh ../znodes.sh"));
     let export = commands(&answer)[0].replacen("storescope", env!("CARGO_BIN_EXE_storescope"), 1);
     let exported = host.shell(&export);
     assert!(exported.status.success(), "{exported:?}");
     fs::write(host.0.path("shell"), SHELL).unwrap();
     let run = |topics| {
         host.shell(&format!(
-            "cp shell mock; chmod +x mock; TOPICS={topics} ZOOKEEPER_SHELL=./mock sh znodes.sh"
+            "cp shell mock; chmod +x mock; TOPICS={topics} ZOOKEEPER_SHELL=./mock sh ../znodes.sh"
         ))
     };
 

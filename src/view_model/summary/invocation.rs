@@ -96,12 +96,12 @@ impl Invocation {
     }
 
     /// Gives the file that `argument` writes a name that is not taken, and puts it beside the undo
-    /// file, which is outside the store. A script stays where the next command looks for it.
+    /// file, which is outside the store.
     fn with_usable_output(&self, argument: &str) -> String {
         let output = argument.rsplit_once(' ');
         let output = output.filter(|(before, _)| before.rsplit(' ').next() == Some("-o"));
         let parts = output.and_then(|(before, file)| Some((before, file.rsplit_once('.')?)));
-        let Some((before, (stem, extension))) = parts.filter(|(_, (_, end))| *end != "sh") else {
+        let Some((before, (stem, extension))) = parts else {
             return argument.to_owned();
         };
         let numbered = (2..u32::MAX).map(|number| format!("{stem}-{number}.{extension}"));
@@ -202,10 +202,22 @@ impl ShellCommand {
         self.words.iter().any(|word| word == AFTER_REPAIR)
     }
 
+    pub(crate) fn output_file(&self) -> Option<&str> {
+        let mut words = self.words.iter().rev();
+        words.find_map(|word| Some(word.rsplit_once("-o ")?.1))
+    }
+
+    /// Makes the command find a file that an earlier one has written to `path`, outside the store.
+    pub(super) fn take_input_from(&mut self, path: &str) {
+        let name = path.trim_start_matches("../");
+        for word in self.words.iter_mut().filter(|word| *word == name) {
+            path.clone_into(word);
+        }
+    }
+
     /// Returns the file of messages that the command writes, if it is an export.
     pub(crate) fn exported_file(&self) -> Option<&str> {
-        let mut words = self.words.iter().rev();
-        let (_, file) = words.find_map(|word| word.rsplit_once("-o "))?;
+        let file = self.output_file()?;
         (self.subcommand == Some("export") && file.strip_suffix(".jsonl").is_some()).then_some(file)
     }
 

@@ -236,7 +236,11 @@ impl StepWords<'_> {
         let findings: Vec<_> = remedies.iter().filter_map(Remedy::finding).collect();
         let mut steps = steps_for_kind(&findings, context.language);
         if let Some((last, finding)) = steps.last_mut().zip(findings.first()) {
-            last.commands.splice(..0, self.own_command(finding));
+            let own = self.own_command(finding);
+            if let Some(path) = own.as_ref().and_then(ShellCommand::output_file) {
+                (last.commands.iter_mut()).for_each(|command| command.take_input_from(path));
+            }
+            last.commands.splice(..0, own);
             if finding.is(FindingRole::FullDisk) {
                 last.otherwise = self.space_release();
             }
