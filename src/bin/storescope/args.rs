@@ -16,7 +16,7 @@ use super::values;
 use crate::{flags, help, host};
 use clap::ArgMatches;
 use std::ffi::OsString;
-use std::io::{IsTerminal, stdout};
+use std::io::{IsTerminal, stderr, stdout};
 use std::path::PathBuf;
 use std::process::ExitCode;
 use storescope::broker::RecoveryOptions;
@@ -102,6 +102,17 @@ impl Args {
             (2.., Ok(common)) => common,
             _ => self.path.clone(),
         }
+    }
+
+    /// Returns true if a person waits for an answer that needs all of the log.
+    pub fn is_awaited(&self) -> bool {
+        !self.is_quick && self.command != Command::Summary && stderr().is_terminal()
+    }
+
+    /// Returns true if the nodes are opened as with `--quick`. Without that option, they read the
+    /// rest of their logs once the quick answer has been shown.
+    pub fn opens_nodes_quickly(&self) -> bool {
+        self.is_quick || self.is_awaited() && !self.is_full
     }
 
     /// Returns true if the command works with one plan, which may copy from other nodes.

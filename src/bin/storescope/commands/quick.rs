@@ -3,31 +3,19 @@
 
 use super::cluster_screen::ClusterScreen;
 use super::screen;
-use crate::args::{Args, Command};
+use crate::args::Args;
 use crate::input;
 use crate::progress::{show_progress_at_once, with_read_progress};
 use crate::terminal::print_stderr_line;
-use std::io::{IsTerminal, stderr};
 use storescope::analysis::nodes::peer::{Peer, Result};
 use storescope::analysis::nodes::{compare_quickly, read_all};
 use storescope::language::{Sentence, keys};
 use storescope::view_model::summary::Invocation;
 use storescope::{Analysis, facts};
 
-/// Returns true if a person waits for an answer that needs all of the log.
-fn is_awaited(args: &Args) -> bool {
-    !args.is_quick && args.command != Command::Summary && stderr().is_terminal()
-}
-
-/// Returns true if the nodes are opened as with `--quick`. Without that option, they must be passed
-/// to [`show_for_nodes`] before they are compared.
-pub fn opens_nodes_quickly(args: &Args) -> bool {
-    args.is_quick || is_awaited(args) && !args.is_full
-}
-
 /// Prints the quick headline of a store, unless the complete one needs no further file.
 pub fn show_for_store(args: &Args, analysis: &Analysis) {
-    if !is_awaited(args) {
+    if !args.is_awaited() {
         return;
     }
     let answer = with_read_progress(|progress| {
@@ -50,7 +38,7 @@ pub fn show_for_store(args: &Args, analysis: &Analysis) {
 /// Prints the quick headline of a cluster if its nodes have left files unread, and then has them
 /// read those.
 pub fn show_for_nodes(args: &Args, peers: &mut [&mut dyn Peer]) -> Result<()> {
-    if args.is_quick || !opens_nodes_quickly(args) {
+    if args.is_quick || !args.opens_nodes_quickly() {
         return Ok(());
     }
     if let Some(comparison) = compare_quickly(peers, &args.nodes.gone)? {

@@ -101,7 +101,7 @@ pub fn find_nodes(args: &Args) -> Result<Vec<Box<dyn Peer>>, String> {
 /// Returns a node that this process answers for.
 pub fn in_process(args: &Args, name: &str, analysis: Analysis) -> Result<Box<dyn Peer>, String> {
     let mut scope = args.assessment_scope();
-    if quick::opens_nodes_quickly(args) {
+    if args.opens_nodes_quickly() {
         scope = scope.quick();
     }
     let analysis = analysis.with_scope(scope);

@@ -2,7 +2,6 @@
 
 use super::origin;
 use crate::args::{self, Args, ParseResult};
-use crate::commands::quick;
 use crate::settings_file::is_settings_file;
 use crate::{clock, failed_reads, flags, input, marks};
 use std::ffi::OsString;
@@ -21,7 +20,10 @@ pub fn shared_options(args: &Args) -> Vec<String> {
     let mut options = args.store_options.clone();
     options.push(format!("--{}={}", flags::LANGUAGE, args.language.tag()));
     options.extend(args.is_full.then(|| format!("--{}", flags::FULL)));
-    options.extend(quick::opens_nodes_quickly(args).then(|| format!("--{}", flags::QUICK)));
+    options.extend(
+        args.opens_nodes_quickly()
+            .then(|| format!("--{}", flags::QUICK)),
+    );
     options
 }
 

@@ -11,6 +11,7 @@
 //! | `checker` | Analyses the store in the child process. |
 //! | `message` | Words the decision. |
 //! | `undecided` | Holds a startup that could not be checked. |
+//! | `open_files` | Compares Kafka's segments with the limit on open files. |
 //! | `patience` | Decides how long to wait for the child process. |
 //! | `repair` | Applies the repair of `--repair`, in the child process. |
 //! | `replica_check` | Runs the command of `--check-replicas`. |
