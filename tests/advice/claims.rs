@@ -402,7 +402,9 @@ fn a_torn_message_that_stops_scheduled_delivery_is_repaired() {
         "brokerId",
         "timerSkipUnknownError=true\nbrokerId",
     );
-    assert_eq!(node.advice().0, "start");
+    // The queue entries past the end of the log still need a repair.
+    let (action, findings) = node.advice();
+    assert!(action == "repair" && !findings.contains(&"timer-stalls".into()));
     let node = Node::damaged("rocketmq-timed-message-torn", "5.1.4");
     node.edit(
         "broker.conf",

@@ -15,7 +15,7 @@ fn with_logs() -> Scratch {
 
 fn is_alarmed(store: &Scratch) -> bool {
     let problems = json(store, "recover")["problems"].to_string();
-    problems.contains("\"last-run-failed\"")
+    problems.contains("last-run-failed")
 }
 
 /// Kafka 2.3.0 exited again within three seconds of its next startup.

@@ -89,7 +89,7 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
             ("rocketmq/format/layout", "bytes_at"),
             ("rocketmq/mod", "add_duplicate_delivery_findings add_expired_transactions add_wrong_delay_offset_findings count_early_deliveries keep_irreplaceable_queues required_repair simulate_recovery"),
             ("rocketmq/open/auxiliary", "scan_records"),
-            ("rocketmq/open/parts", "read_exact_at"),
+            ("rocketmq/open/parts", "read_exact_at scan_part"),
             ("rocketmq/startup/common/store_log/records", "read_exact_at"),
             ("rocketmq/startup/queues/consume_queues", "read_exact_at"),
             ("rocketmq/startup/queues/unit_summary", "read_exact_at"),

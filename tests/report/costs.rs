@@ -57,8 +57,9 @@ fn a_headline_that_allows_a_startup_names_what_retention_deletes() {
 fn retention_hides_no_loss_and_takes_one_step() {
     let text = first_page(&after_downtime("rocketmq-older-topics-file"));
     let (_, advice) = text.split_once("## Recommendation").unwrap();
+    // A torn tail loses 7 of them, and the downtime 8 undecided transactions.
     assert!(
-        advice.contains("at least 7 messages are missing or damaged"),
+        advice.contains("at least 15 messages would be lost"),
         "{text}"
     );
     assert_eq!(advice.matches("fileReservedTime=").count(), 1, "{text}");

@@ -47,10 +47,10 @@ fn the_settings_decide_which_format_is_read() {
 }
 
 #[test]
-fn guard_warns_of_the_lost_topics() {
+fn guard_holds_the_startup_that_lacks_the_topics() {
     let said = String::from_utf8(damaged().run("guard").stderr).unwrap();
     assert!(
-        said.contains("warning:") && said.contains("config/rdb"),
+        said.contains("was not started") && said.contains("config/rdb"),
         "{said}"
     );
 }

@@ -66,7 +66,9 @@ fn a_stop_that_no_finding_explains_is_stated_as_a_plain_fact() {
 fn timer_pointers_past_the_end_of_the_log_are_cleared() {
     let store = only_copy("timer-past-the-end");
     assert!(reports(&store, "timer-past-end"));
-    assert!(guard_warnings(&store).contains("timer"));
+    let held = store.run("guard");
+    assert_eq!(held.status.code(), Some(4));
+    assert!(String::from_utf8(held.stderr).unwrap().contains("timer"));
     assert!(run_printed_repair(&store));
     assert!(!reports(&store, "timer-past-end"));
 }

@@ -39,7 +39,11 @@ pub fn run(call: &str, path: &Path, options: &[String]) -> Output {
         .args(words)
         .output()
         .unwrap();
-    assert!(matches!(output.status.code(), Some(0..=3)), "{output:?}");
+    let highest = if call.starts_with("guard") { 4 } else { 3 };
+    assert!(
+        output.status.code().is_some_and(|it| it <= highest),
+        "{output:?}"
+    );
     output
 }
 

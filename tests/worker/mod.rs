@@ -78,7 +78,11 @@ fn the_page_counts_the_timed_messages_that_a_long_outage_skips() {
     let outcome = outcome_on_page(incident("rocketmq-5.3.3-killed").store.clone());
     for losses in [&outcome["shown"], &outcome["losses"]] {
         let count = |name: &str| losses[name].as_u64().unwrap();
-        assert_eq!(count("undelivered") - count("internal"), 365);
+        let (timed, undecided_transactions) = (365, 138);
+        assert_eq!(
+            count("undelivered") - count("internal"),
+            timed + undecided_transactions
+        );
     }
 }
 

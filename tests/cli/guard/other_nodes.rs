@@ -116,8 +116,9 @@ fn a_master_that_lost_its_tail_is_held_until_it_is_repaired_from_its_slave() {
         site("rocketmq-master-lost-tail"),
         site("rocketmq-master-lost-tail-slave"),
     );
-    assert!(assert_warns(&master, "").contains("has a slave"));
-    assert!(assert_warns(&master, "--replicas 1").contains("The timer can stop"));
+    // Whatever its role is, its stale queue entries would make new messages unreadable.
+    assert!(assert_held(&master, "").contains("118 stale queue entries"));
+    assert!(assert_held(&master, "--replicas 1").contains("The timer can stop"));
     assert_held(&master, "--set brokerRole=SYNC_MASTER");
     let log = assert_held(&master, "--replicas 2");
     let accept = format!("--replicas 2 --accept {}", token_in(&log));
