@@ -375,7 +375,8 @@ fn unreadable_part(
                 .iter()
                 .any(|other| !part.is_listed || log.is_some() && other.log(outcome) == log)
     };
-    all.retain(|part| part.is_listed || !is_consequence(&part));
+    // No count of destroyed messages covers a fork, which keeps every later one from the slave.
+    all.retain(|part| part.is_listed || is_fork(part.problem) || !is_consequence(&part));
     let separate = Vec::from_iter(all.iter().filter(|part| !is_consequence(part)));
     // New messages move the end of a log, so that only identifies a loss without listed messages.
     let unlisted = separate.iter().filter(|part| !part.is_listed);

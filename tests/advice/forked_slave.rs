@@ -30,6 +30,11 @@ fn a_forked_slave_is_compared_with_its_master_and_not_started() {
         "slave-forked"
     );
     assert!(commands(&answer)[0].starts_with("storescope replicas"));
+    let expect = &json(&store, "plan")["plans"][0]["expect"];
+    assert_eq!(
+        (&expect["userLost"], &expect["refetched"]),
+        (&36.into(), &0.into())
+    );
 }
 
 #[test]
