@@ -169,3 +169,17 @@ fn a_kafka_group_resumes_at_the_first_record_since_the_truncation() {
     assert!(findings.any(|it| it["id"] == "k-position-behind-log"));
     assert_says(&store, &["to 1653. It then receives 3 000 records"]);
 }
+
+/// This file repeats its keys, so no repair edits it. `mqadmin` cannot set one queue to offset 0.
+#[test]
+fn a_reset_by_hand_to_the_start_of_a_queue_has_a_command() {
+    let store = Scratch::unpack("released/stores/rocketmq-offsets").with("--broker rocketmq-5.3.3");
+    assert_says(
+        &store,
+        &[
+            "93 stored messages",
+            "the topic's other queues",
+            "-t TopicA -s 0 ",
+        ],
+    );
+}

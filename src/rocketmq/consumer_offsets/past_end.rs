@@ -70,16 +70,21 @@ pub(crate) fn find_unread_messages(
         resumed.push((item, *row, unread));
     }
     // All queues of a group are one problem.
+    let mut rewound = SortedMap::new();
     for (item, row, unread) in resumed {
         if totals.contains_key(&Scope::group(&row.group)) {
             let stored_ms = running.store_time(&row.topic, row.queue_id, unread.start)?;
-            reword_item(item, unread, stored_ms);
+            if reword_item(item, unread, stored_ms) {
+                rewound.insert(Scope::group(&row.group), Fact::topic(&*row.topic));
+            }
         }
     }
     for finding in offsets.findings.iter_mut().filter(|it| is_past_end(it)) {
         if let Some(n) = finding.scopes.first().and_then(|group| totals.get(group)) {
             ids::POSITIONS_BEYOND_UNREAD.clone_into(&mut finding.id);
             finding.facts.extend(facts! { n = *n });
+            let topic = finding.scopes.first().and_then(|group| rewound.get(group));
+            (finding.facts).extend(topic.map(|topic| ("rewound".into(), topic.clone())));
         }
     }
     Ok(())
@@ -128,24 +133,31 @@ fn queue_scope(row: &GroupProgress) -> Scope {
     Scope::queue(format!("{}/{}", row.topic, row.queue_id))
 }
 
-/// `stored_ms` is the time of the first of the `unread` messages.
-fn reword_item(item: &mut Finding, unread: Range<i64>, stored_ms: Option<i64>) {
+/// `stored_ms` is the time of the first of the `unread` messages. Returns true if the item's
+/// command moves the group back in all queues of its topic.
+fn reword_item(item: &mut Finding, unread: Range<i64>, stored_ms: Option<i64>) -> bool {
     let Range { start: resume, end } = unread;
     ids::POSITIONS_BEYOND_UNREAD.clone_into(&mut item.id);
-    item.facts
-        .extend(facts! { resume = resume, n = end.saturating_sub(resume) });
-    // Only a broker that applies the offset itself has a command for it, and none for offset 0.
-    if item.facts.remove("resetTo").is_some() && resume > 0 {
-        item.facts.extend(facts! { resetTo = resume });
-    }
-    // The other command searches by time, and may find any of the messages of one millisecond.
-    let since = match stored_ms {
-        _ if resume == end => Some(Fact::word("now")),
-        time => time.map(|time| time.saturating_sub(1).into()),
+    let facts = &mut item.facts;
+    facts.extend(facts! { resume = resume, n = end.saturating_sub(resume) });
+    let since = match (facts.remove("resetTo"), facts.remove("force")) {
+        (Some(_), _) if resume > 0 => {
+            facts.extend(facts! { resetTo = resume });
+            None
+        }
+        // The tool ignores the offset 0. This broker also moves groups forward to a time, so only
+        // the time 0 skips nothing.
+        (Some(_), _) => Some(0),
+        (_, Some(_)) if resume == end => {
+            facts.extend(facts! { since = Fact::word("now") });
+            None
+        }
+        // A search by time may find any of the messages of one millisecond.
+        (_, Some(_)) => stored_ms.map(|time| time.saturating_sub(1)),
+        (None, None) => None,
     };
-    if let Some(since) = item.facts.remove("force").and(since) {
-        item.facts.insert("since".into(), since);
-    }
+    facts.extend(since.map(|time| ("since".into(), time.into())));
+    since.is_some()
 }
 
 /// What the input shows about the time at which its queues became shorter.
