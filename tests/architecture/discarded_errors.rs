@@ -44,10 +44,6 @@ const COMMON_NAMES: [&str; 12] = [
 #[rustfmt::skip]
 const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
     (
-        "The quick answer is only shown in the meantime. The complete analysis reads the same files, and reports the error.",
-        &[("analysis/quick", "plans skipped_files")],
-    ),
-    (
         "The directory is only a guess at a misplaced log, and may be another user's. The absent log is reported anyway.",
         &[("rocketmq/open/misplaced_log", "ends_in_log"), ("store/disk/host", "open")],
     ),

@@ -358,7 +358,7 @@ done"#;
     );
 
     // The broker would create a chroot that is missing, so the script does too.
-    let script = "rm written; TOPICS= ZOOKEEPER_SHELL=./mock sh znodes.sh 127.0.0.1:26181/a/b";
+    let script = "rm written; TOPICS= ZOOKEEPER_SHELL=./mock sh ../znodes.sh 127.0.0.1:26181/a/b";
     assert!(host.shell(script).status.success());
     let written = fs::read_to_string(host.0.path("written")).unwrap();
     assert!(written.starts_with("/a null\n/a/b null\n/brokers null\n"));

@@ -45,8 +45,11 @@ fn groups_show_their_offsets_and_can_be_compared_with_another_node() -> Result<(
     browser.wait_for_element("#advice")?;
     let next = browser.text("#result")?;
     assert!(
-        has_text(&next, "statement.positions-beyond", &[("group", "orders")])
-            && has_text(&next, "change.offsets-lowered", &[]),
+        has_text(
+            &next,
+            "statement.positions-beyond-unread",
+            &[("group", "orders")]
+        ) && has_text(&next, "change.offsets-lowered", &[]),
         "{next}"
     );
     // The map shows each group on its queue.
