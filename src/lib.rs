@@ -82,7 +82,6 @@
 //! | `types` | Gathers the documented types. |
 //! | `protocol` | Defines the messages between the web page and its workers. |
 //! | `worker` | Handles the page's requests in a worker. |
-//! | `compat` | Keeps released names working. Other modules only re-export from it. |
 
 #![deny(
     clippy::unwrap_used,
@@ -117,7 +116,6 @@ pub mod capsule;
 #[doc(hidden)]
 pub mod cluster;
 mod collections;
-mod compat;
 #[doc(hidden)]
 pub mod contents;
 #[doc(hidden)]
@@ -167,8 +165,3 @@ pub use advice::Diagnosis;
 pub use analysis::OpenError;
 #[doc(inline)]
 pub use analysis::{Analysis, GuardAnalysis};
-
-#[doc(hidden)]
-pub use self::worker as reader;
-#[doc(hidden)]
-pub use compat::{brokers, lesson, recovery, salvage, what_if};

@@ -6,7 +6,6 @@ use std::sync::OnceLock;
 static VERSION: OnceLock<String> = OnceLock::new();
 
 /// Returns the commit from which the calling program is compiled.
-#[doc(hidden)]
 #[macro_export]
 macro_rules! commit_of_program {
     () => {

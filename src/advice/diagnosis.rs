@@ -95,7 +95,6 @@ impl Diagnosis {
     }
 
     /// Returns true if the steps for either answer to the question repair the store.
-    #[doc(hidden)]
     pub fn advises_repair(&self) -> bool {
         let mut steps = self.steps().iter().chain(self.steps_without_copy());
         steps.any(|step| step.repair().is_some())

@@ -269,7 +269,6 @@ impl GuardVerdict {
 
     /// Returns true if the startup destroys or hides nothing, and a master has lost nothing.
     /// Messages may still expire or be unreadable.
-    #[doc(hidden)]
     pub fn keeps_data(&self) -> bool {
         self.destruction.is_empty()
             && self.destruction.hidden_messages == 0
@@ -278,34 +277,29 @@ impl GuardVerdict {
 
     /// Returns the number of unread messages that are lost because of the outage, whichever nodes
     /// lead.
-    #[doc(hidden)]
     pub fn expired_messages(&self) -> u64 {
         self.fingerprints.expired.messages
     }
 
     /// Returns the number of further such messages if this node leads the [`Self::awaited_logs`].
-    #[doc(hidden)]
     pub fn expired_messages_as_leader(&self) -> u64 {
         self.fingerprints.expired_as_leader.messages
     }
 
     /// Returns the number of intact or new messages that will be unreadable, if any will. It is 0
     /// if they cannot be counted.
-    #[doc(hidden)]
     pub fn unreadable_messages(&self) -> Option<u64> {
         let part = self.unreadable.as_ref()?;
         Some(part.messages.unwrap_or(0))
     }
 
     /// Returns true if another node may have data that this node's logs lack.
-    #[doc(hidden)]
     pub fn lacks_log_data(&self) -> bool {
         let problems = self.plan.problems.as_deref().unwrap_or_default();
         self.lost_on_master.is_some() || awaiting(problems).next().is_some()
     }
 
     /// Takes into account that the logs equal those of the other nodes. That stops no expiry.
-    #[doc(hidden)]
     pub fn assume_equal_logs(&mut self) {
         self.lost_on_master = None;
         (self.awaited_logs).clone_from(&self.fingerprints.expired_as_leader.logs);
@@ -318,7 +312,6 @@ impl GuardVerdict {
     }
 
     /// Returns true if a reader will stop, or if a client will find no route to stored messages.
-    #[doc(hidden)]
     pub fn stops_reader(&self) -> bool {
         let problems = self.plan.problems.iter().flatten();
         let remedies = problems.flat_map(|problem| &problem.remedies);

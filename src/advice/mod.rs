@@ -60,6 +60,3 @@ pub use steps::AdvisedStep;
 pub(crate) use steps::StepKind;
 pub use unattended::{RepairRefusal, UnattendedRepair};
 pub use unseen_loss::{Boot, UnseenCause, UnseenLoss};
-
-#[doc(hidden)]
-pub use crate::compat::advice::Verdict;

@@ -25,7 +25,6 @@ use std::collections::BTreeSet;
 use std::mem::discriminant;
 
 /// What is wrong with a cluster, what that costs, and what to do about it.
-#[doc(hidden)]
 pub struct ClusterDiagnosis<'c> {
     pub comparison: &'c ReplicaComparison,
     /// The most serious comes first, and what only expires comes last.

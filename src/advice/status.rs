@@ -49,7 +49,6 @@ impl Status {
     }
 
     /// Like [`Self::of_losses`], for a list that may lack some.
-    #[doc(hidden)]
     pub fn of_totals(outcome: &Outcome, totals: &LossTotals) -> Self {
         Self::of_losses(outcome, totals.count.as_ref()).max(Self::attention_if(totals.unlisted > 0))
     }

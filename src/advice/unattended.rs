@@ -10,7 +10,6 @@ use crate::model::result::plan::{Plan, Repair};
 const MAX_FURTHER_SCAN_BYTES: u64 = 4 << 30;
 
 /// The advised plan, as far as it needs no operator.
-#[doc(hidden)]
 #[non_exhaustive]
 pub struct UnattendedRepair {
     /// Its index in [`Analysis::plans`](crate::Analysis::plans).
@@ -20,7 +19,6 @@ pub struct UnattendedRepair {
 
 /// Why the advised plan needs an operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 #[non_exhaustive]
 pub enum RepairRefusal {
     /// A slave may have what this node lacks, so the two must be compared first.

@@ -17,7 +17,6 @@ use std::collections::BTreeSet;
 const CLOCK_TOLERANCE_MS: i64 = 60_000;
 
 /// The last boot of the broker's host.
-#[doc(hidden)]
 pub struct Boot {
     time_ms: i64,
     now_ms: i64,
@@ -53,7 +52,6 @@ impl Boot {
 
 /// Why only another node can show that a startup is safe.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 #[non_exhaustive]
 pub enum UnseenCause {
     /// The end of each log may never have reached the disk.
@@ -65,7 +63,6 @@ pub enum UnseenCause {
 }
 
 /// A loss that only another node can rule out, by leading the logs.
-#[doc(hidden)]
 #[non_exhaustive]
 pub struct UnseenLoss {
     pub cause: UnseenCause,

@@ -44,13 +44,11 @@ impl Analysis {
 
     /// Returns true if a node without messages votes in an election with other nodes. It can then
     /// help to elect a leader that lacks what they have.
-    #[doc(hidden)]
     pub fn is_empty_voter(store: &Store, options: &RecoveryOptions) -> Result<bool, ReadError> {
         crate::operations::salvager_for(store, options)?.votes_while_empty(store, options)
     }
 
     /// Checks that plans for this store may copy from `replica`, which the user calls `name`.
-    #[doc(hidden)]
     pub fn check_replica(&self, name: &str, replica: &Self) -> Result<(), ReplicaError> {
         let broker_of = |store| {
             input::model_for(store, &RecoveryOptions::default())

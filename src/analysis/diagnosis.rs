@@ -65,7 +65,6 @@ impl Analysis {
     }
 
     /// Passes the diagnosis to `view`, with the `outcome` of this analysis and its plans.
-    #[doc(hidden)]
     pub fn with_diagnosis<T>(&self, outcome: &Outcome, view: impl FnOnce(Diagnosed<'_>) -> T) -> T {
         view(Diagnosed {
             diagnosis: &self.diagnose(outcome),

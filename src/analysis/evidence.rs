@@ -24,7 +24,6 @@ impl Analysis {
     }
 
     /// Packs all answers into a capsule. `created_ms` is the current time in Unix milliseconds.
-    #[doc(hidden)]
     pub fn capsule(
         &mut self,
         with_names: bool,

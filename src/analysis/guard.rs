@@ -30,7 +30,6 @@ impl Analysis {
 
     /// Returns the repair that may be applied without an operator, or why the advised one may not.
     /// It is `None` if no repair is advised. Unlike `verdict`, this searches the plans.
-    #[doc(hidden)]
     pub fn unattended_repair(
         &self,
         verdict: &GuardVerdict,
@@ -47,7 +46,6 @@ impl Analysis {
     }
 
     /// Returns what only another node can rule out. `boot` is that of the store's host.
-    #[doc(hidden)]
     pub fn unseen_loss(&self, boot: Option<&Boot>) -> Result<Option<UnseenLoss>, BadRequest> {
         let (store, started) = (self.store(), self.startup(&mut drop)?);
         let salvager = input::model_for(store, self.options()).salvager();
@@ -57,7 +55,6 @@ impl Analysis {
 
     /// Returns this node's id and the name of its commit log among the other nodes, as far as the
     /// files and the settings show them.
-    #[doc(hidden)]
     pub fn node_names(&self) -> crate::broker::identity::NodeNames {
         input::model_for(self.store(), self.options()).node_names(self.store(), self.options())
     }
@@ -87,7 +84,6 @@ impl GuardAnalysis {
     }
 
     /// See [`Analysis::unseen_loss`].
-    #[doc(hidden)]
     pub fn unseen_loss(&self, boot: Option<&Boot>) -> Result<Option<UnseenLoss>, BadRequest> {
         self.partial.unseen_loss(boot)
     }

@@ -3,7 +3,7 @@
 
 use super::Analysis;
 use crate::broker::RecoveryOptions;
-use crate::broker::salvage::{LogEntry, LogEntryOrDamage, LogReplica as _};
+use crate::broker::salvage::{LogEntry, LogEntryOrDamage};
 use crate::collections::SortedMap;
 use crate::decode::num::u64_of;
 use crate::input;
@@ -14,7 +14,6 @@ use std::ops::Range;
 
 /// What a plan does to the intact messages in the files that it edits.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct IntactMessages {
     /// The number of intact messages in those files after the plan.
     pub remaining: u64,
@@ -62,7 +61,6 @@ impl<'e> EditedRanges<'e> {
 impl Analysis {
     /// Applies `steps` in memory, and looks for each intact message of the edited files in the
     /// result.
-    #[doc(hidden)]
     pub fn intact_messages_after(&self, steps: &[Edit]) -> Result<IntactMessages, ReadError> {
         let edited = EditedRanges::of(steps);
         let (mut counts, mut hashes) = (IntactMessages::default(), Vec::new());
@@ -81,7 +79,6 @@ impl Analysis {
 
     /// Counts the intact messages in the files that `steps` name. After those steps, that is
     /// [`IntactMessages::remaining`].
-    #[doc(hidden)]
     pub fn intact_messages_in_files_of(&self, steps: &[Edit]) -> Result<u64, ReadError> {
         let mut count = 0u64;
         self.visit_intact(self.store(), &EditedRanges::of(steps), &mut |entry| {

@@ -41,7 +41,6 @@ impl Analysis {
     }
 
     /// Returns the damage where `losses` has destroyed messages, and where recovery truncates.
-    #[doc(hidden)]
     pub fn damaged_ranges(&self, losses: &LossMap) -> Result<Vec<DamagedRange>, ReadError> {
         if let Some(evidence) = self.store().precomputed_results::<Evidence>() {
             return Ok(evidence.damage.clone());

@@ -14,7 +14,6 @@ use crate::store::ReadError;
 
 impl Analysis {
     /// Reads what one picture of a log needs. `losses` are those of this analysis.
-    #[doc(hidden)]
     pub fn log_window(
         &self,
         losses: &LossTable,
@@ -66,7 +65,6 @@ impl Analysis {
     }
 
     /// Counts the messages that begin in a slice, by topic. `losses` are those of this analysis.
-    #[doc(hidden)]
     pub fn slice_totals(
         &self,
         losses: &LossTable,

@@ -69,7 +69,6 @@ use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
 
 /// What a program needs to connect [`ClusterNode`]s across hosts. None of it opens a store.
-#[doc(hidden)]
 pub mod nodes {
     pub use super::nodes_in_input::open_nodes_and_summaries;
     pub use super::summary_files::read_summaries;
@@ -162,14 +161,12 @@ impl Analysis {
     }
 
     /// Sets how the commands of the advice name the store.
-    #[doc(hidden)]
     pub fn with_invocation(self, invocation: Invocation) -> Self {
         let invocation = Rc::new(invocation);
         Self { invocation, ..self }
     }
 
     /// Makes an unfinished repair a problem of the store. Call it before any question.
-    #[doc(hidden)]
     pub fn reporting_unfinished_repair(mut self) -> Self {
         // Only then is a shared store copied.
         if self.store().has_repair_mark() {
@@ -179,7 +176,6 @@ impl Analysis {
     }
 
     /// Returns how the commands of the advice name the store.
-    #[doc(hidden)]
     pub fn invocation(&self) -> &Invocation {
         &self.invocation
     }
@@ -392,7 +388,6 @@ impl Analysis {
     }
 
     /// Like [`Self::losses`]. The totals also count the messages that cannot be listed.
-    #[doc(hidden)]
     pub fn list_losses(
         &self,
         visit: &mut dyn FnMut(Loss),
@@ -419,12 +414,8 @@ impl Analysis {
 
     /// Returns a shell script that writes the topics of a single Kafka broker into an empty
     /// ZooKeeper.
-    #[doc(hidden)]
     pub fn znode_script(&self) -> Result<String, SimulationError> {
         let (store, options) = (self.baseline(), &self.options);
         Ok(operations::salvager_for(store, options)?.znode_script(store, options)?)
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::analysis::*;

@@ -25,7 +25,6 @@ use crate::view_model::summary::Diagnosed;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-#[doc(hidden)]
 pub struct ClusterNode {
     name: String,
     original: Rc<Analysis>,
@@ -41,7 +40,6 @@ pub struct ClusterNode {
 }
 
 /// What a repair of all nodes does on one of them.
-#[doc(hidden)]
 pub struct NodeRepair<'n> {
     /// The changes that make the logs equal to those of the other nodes.
     pub copies: StagedEdits,

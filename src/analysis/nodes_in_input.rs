@@ -19,7 +19,6 @@ use std::collections::BTreeSet;
 type StoresAndSummaries = (Vec<(String, Analysis)>, Vec<Saved>);
 
 /// Opens every node among `files`. An archive is expanded only once.
-#[doc(hidden)]
 pub fn open_nodes_and_summaries(
     files: Store,
     options: &RecoveryOptions,

@@ -59,7 +59,6 @@ impl Analysis {
 
     /// Like [`Self::list_files`]. If `paths` are the directories of `host`, the analysis opens
     /// exactly what that broker opens.
-    #[doc(hidden)]
     pub fn list_files_of_host(
         paths: &[PathBuf],
         host: Option<&Host>,

@@ -12,7 +12,6 @@ use crate::store::ReadError;
 impl Analysis {
     /// Returns the assessed analysis under [`AssessmentScope::quick`], if that leaves files unread.
     /// An error also gives `None`, because the complete analysis will report it.
-    #[doc(hidden)]
     pub fn quick_answer(&self, progress: &mut dyn FnMut(Progress)) -> Option<Self> {
         if self.scope.is_quick() || !self.can_skip_files(progress) {
             return None;

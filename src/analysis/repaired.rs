@@ -31,7 +31,6 @@ fn is_live_log_file(file: &FileFate) -> bool {
 
 /// What a broker keeps at a path of one of its directories.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum PathUse {
     /// A folder at the top of the directory, such as the commit log or a partition.
     DataFolder,
@@ -41,7 +40,6 @@ pub enum PathUse {
 
 /// Returns a function that judges paths for the broker of `release`, such as `kafka-4.1.1`. Without
 /// a version, any path may be one of the broker's files.
-#[doc(hidden)]
 pub fn path_use(release: Option<&str>) -> impl Fn(&StorePath) -> PathUse + use<> {
     let broker = release.map(|release| {
         let options = RecoveryOptions {
@@ -121,7 +119,6 @@ impl Analysis {
 
     /// Simulates the startup after the advised repair, for a picture. Returns `None` if there is no
     /// such repair, or if a capsule lacks the files for it.
-    #[doc(hidden)]
     pub fn repaired_startup(
         &self,
         progress: &mut dyn FnMut(Progress),

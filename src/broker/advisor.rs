@@ -4,7 +4,7 @@ use super::{RecoveryOptions, RecoveryResult};
 use crate::model::ids::node_roles;
 use crate::model::result::basis::{Premise, PremiseState};
 use crate::model::result::claim::Claim;
-use crate::model::result::destruction::{Deletion, Destruction, DestructionRules};
+use crate::model::result::destruction::{Deletion, DestructionRules};
 use crate::model::result::effects::StartupSideEffects;
 use crate::model::result::losses::Loss;
 use crate::model::result::plan::{ManualPrerequisite, Repair};
@@ -47,7 +47,6 @@ pub trait StartupImpactAnalyzer {
 
     /// Returns what decides which losses of this startup are gone for good. By default, all intact
     /// messages that it truncates are.
-    #[doc(hidden)]
     fn destruction_rules(
         &self,
         _store: &Store,
@@ -59,7 +58,6 @@ pub trait StartupImpactAnalyzer {
 
     /// Returns true if a file that startup does not compare with the log points past the log's end.
     /// This must be fast, and may err towards true: [`Self::impact`] then finds out.
-    #[doc(hidden)]
     fn may_lack_log_end(
         &self,
         _store: &Store,
@@ -71,7 +69,6 @@ pub trait StartupImpactAnalyzer {
 
     /// Returns true if the broker may hide messages or run out of space, although the simulated
     /// startup has no finding about that. Like [`Self::may_lack_log_end`], this must be fast.
-    #[doc(hidden)]
     fn may_fail_silently(
         &self,
         _store: &Store,
@@ -82,7 +79,6 @@ pub trait StartupImpactAnalyzer {
 
     /// Returns true if the rehearsal of the first minute finds a reader that stops, as far as it
     /// can without a search of the log.
-    #[doc(hidden)]
     fn may_stop_reader(
         &self,
         _store: &Store,
@@ -94,20 +90,17 @@ pub trait StartupImpactAnalyzer {
 
     /// Returns true if `repair` gives up what another repair may save. It is then left out of each
     /// combination, and joins it only if the result still needs it.
-    #[doc(hidden)]
     fn comes_last(&self, _repair: &Repair) -> bool {
         false
     }
 
     /// Returns the part of a plan that may be applied without an operator, or `None` if the plan
     /// needs one.
-    #[doc(hidden)]
     fn unattended_repairs(&self, _plan: &[Repair]) -> Option<Vec<Repair>> {
         None
     }
 
     /// Returns a deletion that lets the broker start, if its disk is too full for that.
-    #[doc(hidden)]
     fn release_space(
         &self,
         _store: &Store,
@@ -115,22 +108,6 @@ pub trait StartupImpactAnalyzer {
         _options: &RecoveryOptions,
     ) -> Result<Option<SpaceRelease>, ReadError> {
         Ok(None)
-    }
-
-    /// Counts the rows from `search` by [`Self::destruction_rules`]. Only released programs call
-    /// this; see [`crate::Analysis::destruction`].
-    #[doc(hidden)]
-    fn destruction(
-        &self,
-        store: &Store,
-        started: &RecoveryResult,
-        options: &RecoveryOptions,
-        search: LossSearch<'_>,
-    ) -> Result<Destruction, ReadError> {
-        let rules = self.destruction_rules(store, started, options)?;
-        let mut destruction = Destruction::default();
-        search(&mut |loss| rules.count(&loss, &mut destruction))?;
-        Ok(destruction)
     }
 
     /// Returns what the broker's own files and settings show about the premises of the advice.
@@ -166,7 +143,6 @@ pub trait StartupImpactAnalyzer {
 }
 
 /// A deletion of intact messages that frees a full disk. It is offered, and never advised.
-#[doc(hidden)]
 pub struct SpaceRelease {
     pub(crate) repair: Repair,
     pub(crate) bytes: u64,

@@ -74,7 +74,6 @@ impl Finding {
 
 /// Where a broker's distribution writes its own logs.
 #[derive(Default)]
-#[doc(hidden)]
 pub struct Logging {
     /// The names of the files with the logging settings, the preferred one first.
     pub settings_files: &'static [&'static str],
@@ -84,7 +83,6 @@ pub struct Logging {
 
 /// The version of an installed broker.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct InstalledVersion {
     /// The version as the options have it, such as `kafka-4.1.1`.
     pub release: String,

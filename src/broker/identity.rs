@@ -29,7 +29,6 @@ pub struct SettingsEvidence {
 
 /// How a node is known to the others.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct NodeNames {
     pub id: Option<String>,
     /// The name of the nodes that share one commit log.

@@ -16,10 +16,8 @@ mod jobs;
 mod options;
 mod recovered;
 pub mod repaired_copy;
-#[doc(hidden)]
 pub mod replication;
 pub mod salvage;
-#[doc(hidden)]
 pub mod staging;
 mod user;
 
@@ -34,6 +32,3 @@ pub(crate) use jobs::{Expendable, LossSearch, MessageTally};
 pub use options::RecoveryOptions;
 pub use recovered::{BrowseContext, LogRecordSpan, RecordKind, RecoveryResult};
 pub use user::BrokerUnixUser;
-
-#[doc(hidden)]
-pub use crate::compat::broker::root::*;

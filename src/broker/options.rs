@@ -52,11 +52,9 @@ pub struct RecoveryOptions {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub replicas: Option<u32>,
     /// True if `replicas` is not the user's word, but only says that no replica will send anything.
-    #[doc(hidden)]
     #[serde(skip)]
     pub may_have_other_nodes: bool,
     /// True if every replica has the same log as this node, so that a follower fetches nothing.
-    #[doc(hidden)]
     #[serde(skip)]
     pub has_equal_replicas: bool,
     /// How full the broker's own disk is, in percent. It replaces the usage of the disk that holds
@@ -72,22 +70,18 @@ pub struct RecoveryOptions {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_no_backup: bool,
     /// The installation that `release` was read from, if the input does not contain it.
-    #[doc(hidden)]
     #[serde(skip)]
     pub installed: Option<InstalledVersion>,
     /// True if only the verdict, the counts and the served messages of this recovery are used. The
     /// contents of a rebuilt key index and Kafka's informational log lines are then not worked out.
-    #[doc(hidden)]
     #[serde(skip)]
     pub is_trial: bool,
     /// True if only the end of this recovery and its losses are used. RocketMQ's redeliveries, lost
     /// index entries and other hazards are then not searched for.
-    #[doc(hidden)]
     #[serde(skip)]
     pub omits_side_effects: bool,
     /// True if the advice is given findings and steps without their facts. A test shows with this
     /// that no decision reads them. The texts are then unusable.
-    #[doc(hidden)]
     #[serde(skip)]
     pub withholds_facts: bool,
 }
@@ -189,7 +183,6 @@ impl RecoveryOptions {
 
     /// Returns these options with the broker version of `outcome`. A startup on changed files needs
     /// this, because another version could be inferred from them.
-    #[doc(hidden)]
     pub fn pinned_to_version_of(&self, outcome: &Outcome) -> Self {
         let broker = &outcome.broker;
         Self {

@@ -34,7 +34,6 @@ pub trait Salvager {
     ) -> Result<ExportSummary, ReadError>;
 
     /// Returns a shell script that writes the store's topics into an empty ZooKeeper.
-    #[doc(hidden)]
     fn znode_script(&self, store: &Store, _options: &RecoveryOptions) -> Result<String, ReadError> {
         Err(ReadError::of_file(
             store.name(),
@@ -43,7 +42,6 @@ pub trait Salvager {
     }
 
     /// Returns what the store adds to `cause`, the known log line of a failed startup.
-    #[doc(hidden)]
     fn judge_logged_failure(
         &self,
         _store: &Store,
@@ -69,7 +67,6 @@ pub trait Salvager {
 
     /// Passes the records and the damage of the named log to `visit`, until it returns false. It
     /// begins at `from` or shortly before, and skips padding and unwritten space.
-    #[doc(hidden)]
     fn read_log(
         &self,
         _store: &Store,
@@ -105,7 +102,6 @@ pub trait Salvager {
     }
 
     /// Returns the ID that no other node of the group may have, if the input shows it.
-    #[doc(hidden)]
     fn node_identity(
         &self,
         _store: &Store,
@@ -115,7 +111,6 @@ pub trait Salvager {
     }
 
     /// Returns true if a node without messages votes for a leader among several nodes.
-    #[doc(hidden)]
     fn votes_while_empty(
         &self,
         store: &Store,
@@ -128,7 +123,6 @@ pub trait Salvager {
     }
 
     /// Returns what the node knows about the others.
-    #[doc(hidden)]
     fn membership(
         &self,
         _store: &Store,
@@ -138,7 +132,6 @@ pub trait Salvager {
     }
 
     /// Returns how far the node relies on the others. Unlike `membership`, it reads no log.
-    #[doc(hidden)]
     fn replica_state(
         &self,
         _store: &Store,
@@ -149,7 +142,6 @@ pub trait Salvager {
     }
 
     /// Stages the `files` of another node's `copy` of the metadata, on a voter that has none.
-    #[doc(hidden)]
     fn adopt_metadata(
         &self,
         _copy: &QuorumCopy,
@@ -174,7 +166,6 @@ pub trait Salvager {
 
     /// Returns true for a file or folder among the broker's own whose content it never reads, such
     /// as an operator's backup.
-    #[doc(hidden)]
     fn is_foreign_entry(&self, _store: &Store, _path: &StorePath) -> bool {
         false
     }
@@ -193,7 +184,6 @@ pub trait Salvager {
 
 /// What a store shows about the cause of a failed startup in the broker's log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 #[non_exhaustive]
 pub enum LoggedFailure {
     /// The simulation finds that cause for as long as it exists.
@@ -253,7 +243,7 @@ impl ExportSummary {
 pub type GroupIdentity = BTreeMap<&'static str, String>;
 
 /// The logs of one node, by name: `commitlog`, or a partition such as `orders-2`.
-pub type LogCopies = BTreeMap<String, Box<dyn LogCopy>>;
+pub type LogCopies = BTreeMap<String, Box<dyn LogReplica>>;
 
 /// The contents of a log in offset order.
 pub type LogEntryIterator<'l> = Box<dyn Iterator<Item = Result<LogEntryOrDamage, ReadError>> + 'l>;
@@ -274,7 +264,6 @@ pub trait LogReplica {
     fn read_entries(&self) -> Result<LogEntryIterator<'_>, ReadError>;
 
     /// Returns the files of the copy. Without them it can be compared, but not repaired.
-    #[doc(hidden)]
     fn log_files(&self) -> Option<&dyn LogFiles> {
         None
     }
@@ -365,6 +354,3 @@ pub struct LogGap {
     /// The missing entries, with their file locations on the node that has them.
     pub entries: Vec<LogEntry>,
 }
-
-#[doc(hidden)]
-pub use crate::compat::broker::salvage::*;

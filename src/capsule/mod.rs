@@ -163,6 +163,3 @@ const MAX_MEMBER_BYTES: u64 = 256 << 20;
 fn read_member(file: &Rc<dyn ReadAt>, path: &StorePath) -> Result<Vec<u8>, ReadError> {
     read_at_most(&**file, 0, MAX_MEMBER_BYTES).map_err(|error| error.in_file(path.as_str()))
 }
-
-#[doc(hidden)]
-pub use crate::compat::capsule::root::*;

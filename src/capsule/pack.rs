@@ -300,6 +300,3 @@ fn merge_ranges(pieces: &mut Vec<Range<u64>>) {
     }
     *pieces = merged;
 }
-
-#[doc(hidden)]
-pub use crate::compat::capsule::pack::*;

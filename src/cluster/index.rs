@@ -3,7 +3,7 @@
 
 use super::summary::Run;
 use crate::broker::replication::{LogFiles, end_of};
-use crate::broker::salvage::{LogCopy, LogEntry, LogEntryOrDamage, LogReplica as _};
+use crate::broker::salvage::{LogEntry, LogEntryOrDamage, LogReplica};
 use crate::model::Location;
 use crate::store::{ReadError, StorePath};
 use std::collections::BTreeSet;
@@ -34,7 +34,7 @@ pub(super) struct Block {
 }
 
 pub(super) struct LogIndex {
-    pub copy: Box<dyn LogCopy>,
+    pub copy: Box<dyn LogReplica>,
     pub files: Vec<(i64, StorePath)>,
     /// The offset before which no file was read.
     pub read_from: Option<i64>,
@@ -46,7 +46,7 @@ pub(super) struct LogIndex {
 
 impl LogIndex {
     /// Prepares an index, and reads nothing yet.
-    pub fn new(copy: Box<dyn LogCopy>) -> Self {
+    pub fn new(copy: Box<dyn LogReplica>) -> Self {
         Self {
             files: copy.log_files().map(LogFiles::files).unwrap_or_default(),
             copy,
@@ -78,7 +78,7 @@ impl LogIndex {
     /// Returns the index of `copy`, which is this log after a change to some of its files.
     pub fn updated(
         &self,
-        copy: Box<dyn LogCopy>,
+        copy: Box<dyn LogReplica>,
         is_changed: impl Fn(&StorePath) -> bool,
     ) -> Result<Self, ReadError> {
         let mut index = Self::new(copy);

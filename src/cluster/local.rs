@@ -8,7 +8,7 @@ use super::summary::{LogSummary, NodeSummary, Run};
 use crate::broker::replication::{
     LogFiles, Membership, PieceOrigin, QuorumCopy, Splice, end_of, piece_at,
 };
-use crate::broker::salvage::{LogReplica as _, Salvager};
+use crate::broker::salvage::Salvager;
 use crate::broker::staging::{StagedEdits, Staging};
 use crate::broker::{RecoveryOptions, RecoveryResult};
 use crate::collections::{SortedMap, SortedSet};

@@ -249,6 +249,3 @@ pub struct ConsumerOffsetFile {
 pub(crate) const MOVED_TO_QUEUE_END: &str = "beyond-to-end";
 /// The reason why a group's next offset is unknown if startup truncates its only commit.
 pub(crate) const COMMIT_TRUNCATED: &str = "k-no-position";
-
-#[doc(hidden)]
-pub use crate::compat::contents::consumer_offsets::*;

@@ -345,9 +345,6 @@ fn matches_log_position(row: &MessageRow, range: &RangeInclusive<i64>) -> bool {
     range.contains(&start) || (range.start() == range.end() && (start..end).contains(range.start()))
 }
 
-#[doc(hidden)]
-pub use crate::compat::contents::filter::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -39,6 +39,3 @@ impl EntryTotals {
         self.last = Some(offset);
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::contents::log_pair::*;

@@ -63,12 +63,6 @@ const KEPT_RANGES: usize = 24;
 const KEPT_DESTROYED_RANGES: usize = 128;
 
 impl LossRanges {
-    /// Returns the number of user messages, with or without a known offset.
-    pub(crate) fn user_messages(&self) -> u64 {
-        let placed = self.ranges.iter().map(|range| range.user);
-        placed.fold(self.unplaced_user, u64::saturating_add)
-    }
-
     pub(crate) fn has_internal_records(&self) -> bool {
         self.ranges.iter().any(|range| range.user < range.messages)
     }

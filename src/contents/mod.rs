@@ -30,6 +30,3 @@ pub struct InspectedBytes {
     pub from: u64,
     pub bytes: Vec<u8>,
 }
-
-#[doc(hidden)]
-pub use crate::compat::contents::root::*;

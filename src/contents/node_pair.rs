@@ -374,6 +374,3 @@ impl GroupOffsetRollback {
         result.again = pos_of(self.redelivered_messages);
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::contents::node_pair::*;

@@ -94,7 +94,6 @@ pub struct GoneNodes {
 
 /// What a node's own files show about its reliance on the other nodes.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
 pub struct ReplicaState {
     pub(crate) has_replicas: bool,
     /// The logs that another node is known to be able to lead. The commit log has an empty name.

@@ -95,7 +95,6 @@ impl Lesson {
     }
 
     /// Returns the index of the row of the consumer offsets that the lesson asks about.
-    #[doc(hidden)]
     pub fn group_in_question(&self) -> Option<usize> {
         let below = self
             .answer

@@ -146,9 +146,6 @@ fn unicode_digit(c: char) -> Option<u32> {
     c.to_digit(10).or_else(|| ZEROS.iter().find_map(of_script))
 }
 
-#[doc(hidden)]
-pub use crate::compat::decode::java::*;
-
 /// Reproduces `String#trim`, which removes control characters but no other Unicode space.
 pub(crate) fn trim(text: &str) -> &str {
     text.trim_matches(|letter| letter <= ' ')

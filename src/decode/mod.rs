@@ -148,9 +148,6 @@ impl<'a> Cursor<'a> {
     }
 }
 
-#[doc(hidden)]
-pub use crate::compat::decode::root::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -77,6 +77,3 @@ pub fn java_rem(a: i64, b: i64) -> i64 {
 pub fn java_div(a: i64, b: i64) -> i64 {
     a.checked_div(b).unwrap_or(0)
 }
-
-#[doc(hidden)]
-pub use crate::compat::decode::num::*;

@@ -52,7 +52,6 @@ pub struct Aliases {
     /// True when undoing a redaction. No new placeholders are then assigned, and a name that is not
     /// in the table stays unchanged.
     is_restoring: bool,
-    keeps_numbers: bool,
     omits_names: bool,
 }
 
@@ -102,15 +101,6 @@ impl Aliases {
         let present = outcome.partitions.iter().map(|it| it.name.as_str());
         for name in present.chain(absent) {
             self.assign_partition_folder_alias(name);
-        }
-    }
-
-    /// The page's copy of an outcome does not say which numbers are user data. A picture draws only
-    /// offsets, counts and times, so all numbers stay.
-    pub(crate) fn for_picture() -> Self {
-        Self {
-            keeps_numbers: true,
-            ..Self::default()
         }
     }
 
@@ -236,7 +226,7 @@ impl Aliases {
     }
 
     fn number_alias(&mut self, number: i64) -> Fact {
-        if self.is_restoring || self.keeps_numbers {
+        if self.is_restoring {
             return Fact::Content(number);
         }
         let next = self.numbers.len().saturating_add(1);
@@ -361,9 +351,6 @@ impl Redact for Fact {
         };
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::evidence::aliases::*;
 
 #[cfg(test)]
 mod tests {

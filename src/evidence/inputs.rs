@@ -135,9 +135,6 @@ pub fn digest(inputs: &[InputFile]) -> String {
     hex(&hash.finalize())
 }
 
-#[doc(hidden)]
-pub use crate::compat::evidence::inputs::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

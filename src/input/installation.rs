@@ -7,11 +7,9 @@ use crate::model::{Fact, Finding, Severity, ids};
 use crate::store::{ReadAt, StorePath};
 
 /// The folders of an installation that hold the jars: Kafka's, RocketMQ's and Confluent's.
-#[doc(hidden)]
 pub const JAR_FOLDERS: [&str; 3] = ["libs", "lib", "share/java/kafka"];
 
 /// Returns the version of `broker` among the files with these `names`, unless there are several.
-#[doc(hidden)]
 pub fn installed_version<'n>(
     broker: &dyn BrokerModel,
     names: impl IntoIterator<Item = &'n str>,
@@ -34,7 +32,6 @@ pub(super) fn is_jar_of_a_broker(name: &str) -> bool {
 }
 
 /// Parses the settings file of any supported broker, and returns that broker too.
-#[doc(hidden)]
 pub fn read_conf_with_broker(
     file: &StorePath,
     bytes: &dyn ReadAt,

@@ -80,7 +80,7 @@ pub struct OpenedStore {
 
 impl OpenedStore {
     /// Creates a result with only a store and its findings.
-    pub(crate) fn new(store: Store, findings: Vec<Finding>) -> Self {
+    pub fn new(store: Store, findings: Vec<Finding>) -> Self {
         Self {
             store,
             findings,
@@ -724,6 +724,3 @@ pub(crate) fn options_select_same_files(
     options.store == other.store
         && settings.all(|key| options.settings.get(*key) == other.settings.get(*key))
 }
-
-#[doc(hidden)]
-pub use crate::compat::input::root::*;

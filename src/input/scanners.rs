@@ -4,13 +4,13 @@ use crate::kafka::startup::parallel_crc::BatchScanner;
 use crate::rocketmq::startup::queues::unit_summary::QueueFileScanner;
 use crate::rocketmq::startup::record::summary::IntactRecordScanner;
 use crate::store::find::DataEndScanner;
-use crate::store::stripes::{RecordScanner, StripeScanner};
+use crate::store::stripes::RecordScanner;
 use std::sync::Arc;
 
 /// Rebuilds the scanner with which a worker validates its part of a file, from the text that
 /// [`RecordScanner::serialize_for_worker`] produced.
-pub fn deserialize_scanner(serialized: &str) -> Option<Arc<dyn StripeScanner>> {
-    let plain: [Arc<dyn StripeScanner>; 4] = [
+pub fn deserialize_scanner(serialized: &str) -> Option<Arc<dyn RecordScanner>> {
+    let plain: [Arc<dyn RecordScanner>; 4] = [
         Arc::new(IntactRecordScanner),
         Arc::new(BatchScanner {
             decompresses: false,

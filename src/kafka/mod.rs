@@ -650,6 +650,3 @@ fn release_policy(store: &Store, options: &RecoveryOptions) -> Option<ReleaseBeh
         .ok()
         .map(|(release, _)| release.known.recovery_behavior())
 }
-
-#[doc(hidden)]
-pub use crate::compat::kafka::root::*;

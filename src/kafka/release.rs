@@ -1022,9 +1022,6 @@ pub static BROKER_INFO: BrokerInfo = BrokerInfo {
     stop_file: Some(layout::CLEAN_SHUTDOWN_FILE),
 };
 
-#[doc(hidden)]
-pub use crate::compat::kafka::release::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

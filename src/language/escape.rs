@@ -44,7 +44,6 @@ fn escape_control_except(text: &str, stays: fn(char) -> bool) -> Cow<'_, str> {
 
 /// Quotes a word for a POSIX shell, unless it needs no quotes. The result has no character that
 /// output would escape or replace: the shell gets those from `printf`.
-#[doc(hidden)]
 pub fn shell_word(word: &str) -> String {
     let is_plain = |c: char| c.is_alphanumeric() || "/._-+:=,@%".contains(c);
     if !word.is_empty() && word.chars().all(is_plain) {
@@ -73,9 +72,6 @@ fn printed_by_shell(word: &str) -> String {
     let line_feeds = LINE_FEED.repeat(word.len().saturating_sub(body.len()));
     format!("\"$(printf '{format}'){line_feeds}\"")
 }
-
-#[doc(hidden)]
-pub use crate::compat::language::escape::*;
 
 #[cfg(test)]
 mod tests {

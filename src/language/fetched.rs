@@ -104,6 +104,3 @@ fn install(cell: &OnceLock<TextTable>, texts: BTreeMap<String, String>) {
         .collect();
     cell.get_or_init(|| sorted.leak());
 }
-
-#[doc(hidden)]
-pub use crate::compat::language::fetched::*;

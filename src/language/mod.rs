@@ -34,9 +34,6 @@ use tables::TextTable;
 /// `WHY_WHEN`.
 pub mod keys {
     include!(concat!(env!("OUT_DIR"), "/keys.rs"));
-
-    #[doc(hidden)]
-    pub use crate::compat::language::keys::*;
 }
 
 /// A language of the user interface. Its methods look up and fill the texts.
@@ -202,9 +199,6 @@ fn find_in_tables(mut parts: impl Iterator<Item = TextTable>, key: &str) -> Opti
         texts.get(at).map(|(_, text)| *text)
     })
 }
-
-#[doc(hidden)]
-pub use crate::compat::language::root::*;
 
 #[cfg(test)]
 mod tests {

@@ -133,9 +133,6 @@ pub(crate) fn time_of_day_in_seconds(ms: i64) -> String {
     format!("{hours:02}:{minutes:02}:{seconds:02}")
 }
 
-#[doc(hidden)]
-pub use crate::compat::language::numbers::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -418,9 +418,6 @@ fn short_file_name(path: &str) -> (String, Option<String>) {
     (short, Some(path.to_owned()))
 }
 
-#[doc(hidden)]
-pub use crate::compat::language::sentence::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -62,13 +62,11 @@ pub struct Finding {
     /// `None` if the step is not known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub depends_on: Option<StepReference>,
-    #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Marks::is_empty")]
     pub marks: Marks,
 }
 
 /// What the advice must know about one finding, besides the effect of its kind.
-#[doc(hidden)]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Marks {

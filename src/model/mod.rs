@@ -29,7 +29,6 @@ pub mod finding;
 pub mod finding_collector;
 pub(crate) mod harm;
 pub(crate) mod history;
-#[doc(hidden)]
 pub mod ids;
 pub mod lab_action;
 pub mod replay;

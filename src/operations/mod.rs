@@ -322,6 +322,3 @@ pub fn check_store_with_outcome(
     report.findings.order_by_key(|finding| finding.severity);
     Ok(report)
 }
-
-#[doc(hidden)]
-pub use crate::compat::operations::root::*;

@@ -350,6 +350,3 @@ fn record_read_error(outcome: &mut Outcome, error: &ReadError) {
     let finding = Finding::new(ids::LOSSES_UNREAD, Severity::Warning, None, facts);
     outcome.findings.insert(0, finding.limiting());
 }
-
-#[doc(hidden)]
-pub use crate::compat::planner::assessment::*;

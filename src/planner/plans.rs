@@ -563,6 +563,3 @@ fn restore_plan(files: BTreeSet<StorePath>, repair_id: &str, note_id: &str) -> P
 fn edits_same_file(step: &Edit, shortcut: &Repair) -> bool {
     step.path().is_some() && shortcut.edits.iter().any(|edit| edit.path() == step.path())
 }
-
-#[doc(hidden)]
-pub use crate::compat::planner::plans::*;

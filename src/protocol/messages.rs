@@ -54,15 +54,6 @@ pub enum Request {
     /// Forwards a [`Response::ZeroTails`] from the worker that ran the recovery, so that this
     /// worker need not read the files' trailing zeros.
     ZeroTails(Box<TrailingZeroOffsets>),
-    /// The released name of [`Self::OutcomePart`].
-    #[doc(hidden)]
-    Hear,
-    /// The released name of [`Self::OutcomeComplete`].
-    #[doc(hidden)]
-    Learn {
-        asked: RecoveryOptions,
-        losses: Option<LossCount>,
-    },
 }
 
 impl Request {

@@ -22,6 +22,3 @@ pub use chunking::{CHUNK_ITEMS, OutcomeChunk};
 pub use limits::{MAX_PAYLOAD_BYTES, MAX_RECORD_FIELDS};
 pub use messages::{BUILD, CapsuleSummary, Request, Response, StoreSummary, TrailingZeroOffsets};
 pub use queries::{Answer, OutcomeDetail, Question, SearchProgress};
-
-#[doc(hidden)]
-pub use crate::compat::protocol::root::*;

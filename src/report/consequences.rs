@@ -235,6 +235,3 @@ fn write_plans(report: &ReportContext<'_>, document: &mut Document) {
         MAX_ROWS,
     );
 }
-
-#[doc(hidden)]
-pub use crate::compat::report::consequences::*;

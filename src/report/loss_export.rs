@@ -110,9 +110,6 @@ fn csv_cell(text: &str) -> Cow<'_, str> {
     format!("\"{apostrophe}{}\"", text.replace('"', "\"\"")).into()
 }
 
-#[doc(hidden)]
-pub use crate::compat::report::loss_export::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -38,8 +38,6 @@ pub mod script;
 
 pub use cluster::cluster_report;
 pub use picture::Figure;
-pub(crate) use picture::svg_file;
-pub(crate) use saved_picture::advice as advice_caption;
 
 use crate::advice::Diagnosis;
 use crate::collections::Order;
@@ -47,9 +45,9 @@ use crate::collections::SortedSet;
 use crate::contents::log_records::{LogWindow, WindowRequest};
 use crate::contents::loss_table::{LostTopic, LostTopics};
 use crate::contents::repaired::RepairedStartup;
-use crate::evidence::Evidence;
 use crate::evidence::aliases::Aliases;
 use crate::evidence::redact::Redact;
+use crate::evidence::{Evidence, inputs};
 use crate::facts;
 use crate::language::escape::escape_control_keeping_lines;
 use crate::language::{Language, Sentence, keys};
@@ -330,6 +328,3 @@ impl<'r> ReportContext<'r> {
         document.blocks
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::report::root::*;

@@ -722,6 +722,3 @@ impl broker::StoreBrowser for RocketMq {
         contents::look_up::pull(store, known, &settings, &release, pull, image)
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::root::*;

@@ -437,9 +437,6 @@ pub static BROKER_INFO: BrokerInfo = BrokerInfo {
     stop_file: Some(layout::ABORT),
 };
 
-#[doc(hidden)]
-pub use crate::compat::rocketmq::release::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

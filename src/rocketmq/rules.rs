@@ -235,6 +235,3 @@ pub(crate) fn cite_method_that_runs(
         }
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::rules::*;

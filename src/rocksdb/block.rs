@@ -186,6 +186,3 @@ pub fn decompress(compressed: Vec<u8>, kind: u8) -> Option<Vec<u8>> {
     };
     (bytes.len() == len).then_some(bytes)
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocksdb::block::*;

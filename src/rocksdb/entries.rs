@@ -122,6 +122,3 @@ impl<'f> MergedEntries<'f> {
         Ok(())
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocksdb::entries::*;

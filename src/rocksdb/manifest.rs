@@ -321,6 +321,3 @@ fn read_new_table(
     }
     Some((number, size))
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocksdb::manifest::*;

@@ -222,6 +222,3 @@ impl ColumnFamily {
         MergedEntries::seek(&self.memtable, &self.tables, key)
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocksdb::root::*;

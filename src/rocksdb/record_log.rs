@@ -192,6 +192,3 @@ impl<'f> RecordLog<'f> {
         Ok(())
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocksdb::record_log::*;

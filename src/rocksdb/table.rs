@@ -377,9 +377,6 @@ impl Footer {
     }
 }
 
-#[doc(hidden)]
-pub use crate::compat::rocksdb::table::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

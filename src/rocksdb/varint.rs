@@ -76,9 +76,6 @@ pub fn masked_crc(crc: u32) -> u32 {
     crc.rotate_right(15).wrapping_add(0xa282_ead8)
 }
 
-#[doc(hidden)]
-pub use crate::compat::rocksdb::varint::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

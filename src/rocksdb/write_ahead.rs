@@ -248,9 +248,6 @@ impl<'a> WriteBatch<'a> {
     }
 }
 
-#[doc(hidden)]
-pub use crate::compat::rocksdb::write_ahead::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

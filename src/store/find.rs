@@ -246,9 +246,6 @@ pub fn parse_search_term(typed: &str) -> Option<Vec<u8>> {
     })
 }
 
-#[doc(hidden)]
-pub use crate::compat::store::find::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

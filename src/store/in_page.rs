@@ -32,9 +32,6 @@ fn split_html_around_embedded_zip(page: &str) -> Option<(&str, &str, &str)> {
     Some((before, inside, after))
 }
 
-#[doc(hidden)]
-pub use crate::compat::store::in_page::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

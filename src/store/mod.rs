@@ -13,7 +13,6 @@ mod compressed_page;
 pub mod disk;
 pub(crate) mod failed_reads;
 pub mod find;
-#[doc(hidden)]
 pub mod host;
 pub mod in_page;
 pub(crate) mod inventory;
@@ -259,7 +258,6 @@ impl Store {
     }
 
     /// Returns the file at `path` in each directory that has one. The combined store has only one.
-    #[doc(hidden)]
     pub fn in_each_directory(&self, path: &StorePath) -> Vec<&Rc<dyn ReadAt>> {
         if !self.has_several_directories() {
             return self.get(path).into_iter().collect();
@@ -275,11 +273,9 @@ impl Store {
 
     /// A repair keeps this file in each directory from before its first change until the result is
     /// verified or reverted.
-    #[doc(hidden)]
     pub const REPAIR_MARK: &str = ".storescope-repair";
 
     /// Returns true if any directory has [`Self::REPAIR_MARK`].
-    #[doc(hidden)]
     pub fn has_repair_mark(&self) -> bool {
         let marks = self.in_each_directory(&StorePath::new(Self::REPAIR_MARK));
         !marks.is_empty()
@@ -515,9 +511,6 @@ impl Store {
         subtree
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::store::root::*;
 
 #[cfg(test)]
 mod tests {

@@ -677,9 +677,6 @@ impl ReadAt for MissingFileReader {
     }
 }
 
-#[doc(hidden)]
-pub use crate::compat::store::overlay::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

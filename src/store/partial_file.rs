@@ -60,9 +60,6 @@ impl ReadAt for PartialFile {
     }
 }
 
-#[doc(hidden)]
-pub use crate::compat::store::partial_file::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -18,18 +18,17 @@ pub trait ReadAt {
     /// Returns the preferred size of a sequential read. The default fits the CPU cache, and hosts
     /// with expensive calls return more.
     fn preferred_read_size(&self) -> usize {
-        self.block()
+        256 << 10
     }
 
     /// Starts a parallel scan of a range, and returns its results. Returns `None` if the host has
     /// no workers that are worth starting.
-    fn start_parallel_scan(&self, task: ScanTask) -> Option<StripeResults> {
-        self.crew(task)
+    fn start_parallel_scan(&self, _task: ScanTask) -> Option<StripeResults> {
+        None
     }
 
     /// Returns the totals of the range of records that starts at `offset`, if an earlier scan has
     /// recorded such a range. It never reads the file.
-    #[doc(hidden)]
     fn cached_totals_at(&self, _offset: u64, _kind: &TotalsKind) -> Option<Rc<dyn RecordTotals>> {
         None
     }
@@ -66,22 +65,6 @@ pub trait ReadAt {
     fn base_file_if_unedited(&self, _range: &Range<u64>) -> Option<&Rc<dyn ReadAt>> {
         None
     }
-
-    /// The released name of [`Self::preferred_read_size`], which uses it by default.
-    #[doc(hidden)]
-    fn block(&self) -> usize {
-        256 << 10
-    }
-
-    /// The released name of [`Self::start_parallel_scan`], which uses it by default.
-    #[doc(hidden)]
-    fn crew(&self, _task: ScanTask) -> Option<StripeResults> {
-        None
-    }
-
-    /// Does nothing. It remains for compatibility: the cache keeps the results of every scan.
-    #[doc(hidden)]
-    fn expect_repeated_scans(&self) {}
 
     /// Announces that saving memory matters more than fast repeated reads. A cache then keeps
     /// little data for all files of the same store.

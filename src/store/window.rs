@@ -75,20 +75,6 @@ impl<'f> ReadWindow<'f> {
         }
     }
 
-    /// Switches to another file, and keeps the read sizes and the buffer's allocation.
-    pub fn reuse_for<'g>(self, file: &'g dyn ReadAt) -> ReadWindow<'g> {
-        let mut bytes = self.bytes;
-        bytes.clear();
-        ReadWindow {
-            file,
-            block: self.block,
-            largest: self.largest,
-            smallest: self.smallest,
-            start: 0,
-            bytes,
-        }
-    }
-
     /// Returns the size of the file.
     pub fn file_size(&self) -> u64 {
         self.file.size()

@@ -66,6 +66,3 @@ pub fn advice_for_json(outcome: &Outcome, plans: Option<&[Plan]>) -> Advice {
 pub fn sentence(outcome: &Outcome, plans: Option<&[Plan]>, language: Language) -> Sentence {
     summary(outcome, plans, &[], language).paragraph()
 }
-
-#[doc(hidden)]
-pub use crate::compat::view_model::advice::*;

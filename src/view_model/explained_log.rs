@@ -194,6 +194,3 @@ pub fn to_json(log: &LogExplanation) -> String {
     })
     .to_string()
 }
-
-#[doc(hidden)]
-pub use crate::compat::view_model::explained_log::*;

@@ -74,17 +74,6 @@ fn rule_kind(rule: &str) -> StepKind {
     }
 }
 
-/// Returns a recovery trace with one step for each rule ID. All steps are in the load phase and
-/// carry no values.
-pub fn trace_of_rules(rules: &[&str]) -> Trace {
-    let steps = (1..)
-        .zip(rules)
-        .map(|(number, rule)| step(number, Phase::Load, rule, Facts::new(), Vec::new()));
-    Trace {
-        steps: steps.collect(),
-    }
-}
-
 fn lane_end(entries: i64, log_offset: i64) -> LaneEnd {
     LaneEnd {
         entries,

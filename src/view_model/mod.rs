@@ -92,6 +92,3 @@ pub struct Bar {
     /// The text for a tooltip and for screen readers.
     pub title: String,
 }
-
-#[doc(hidden)]
-pub use crate::compat::view_model::root::*;

@@ -255,6 +255,3 @@ pub(crate) fn problem(
         consequences,
     })
 }
-
-#[doc(hidden)]
-pub use crate::compat::view_model::problems::*;

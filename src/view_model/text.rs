@@ -272,12 +272,6 @@ pub(crate) fn plain_text(sentence: &Sentence) -> String {
     sentence.to_string()
 }
 
-#[doc(hidden)]
-pub use crate::compat::view_model::text::*;
-
-#[doc(hidden)]
-pub use crate::compat::view_model::outcome_lines::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -286,7 +280,9 @@ mod tests {
     #[test]
     fn the_text_begins_with_the_verdict_and_ends_with_the_last_step() {
         let outcome = fixture::crashed_outcome();
-        let text = outcome_lines(&outcome, Language::English);
+        let text = [verdict_lines, detail_lines]
+            .map(|lines| lines(&outcome, Language::English))
+            .concat();
         assert!(text[0].starts_with("The broker will start."), "{text:?}");
         let last = outcome.trace.steps.last().unwrap();
         assert!(text.last().unwrap().contains(&*last.rule), "{text:?}");

@@ -92,6 +92,3 @@ fn depends_on_settings(problem: &Problem) -> bool {
                 .iter()
                 .any(|remedy| matches!(remedy, Remedy::Settings { .. })))
 }
-
-#[doc(hidden)]
-pub use crate::compat::view_model::wanted_input::*;

@@ -148,8 +148,8 @@ impl<H: WorkerHost> RequestHandler<H> {
                 self.open_and_recover(asked, Some(self.host.now_ms()))?
             }
             Request::Glance { asked: options } => self.send_listing_preview(&options)?,
-            Request::OutcomePart | Request::Hear => self.receive_outcome_chunk(text)?,
-            Request::OutcomeComplete { asked, losses } | Request::Learn { asked, losses } => {
+            Request::OutcomePart => self.receive_outcome_chunk(text)?,
+            Request::OutcomeComplete { asked, losses } => {
                 self.adopt_received_outcome(&asked, losses)?
             }
             Request::Ask { id, question } => self.answer_question(id, question)?,
@@ -321,7 +321,7 @@ impl<H: WorkerHost> RequestHandler<H> {
         let (outcome, losses) = (repaired.outcome()?, repaired.loss_table()?);
         let send = &mut |chunk| host.send_response(&Response::Part(chunk), None);
         OutcomeChunk::split(outcome, send);
-        Ok(Box::new((Overview::for_page(outcome), losses.map.clone())))
+        Ok(Box::new((Overview::new(outcome), losses.map.clone())))
     }
 
     /// Compares the consumer offsets `ours` with those of the node in this worker's input.
@@ -477,7 +477,7 @@ impl<H: WorkerHost> RequestHandler<H> {
     /// Sends a recovery result in chunks, and then tells the page that it is complete.
     fn send_outcome(&mut self, outcome: &Outcome) {
         OutcomeChunk::split(outcome, &mut |chunk| self.send(&Response::Part(chunk)));
-        let overview = Box::new(Overview::for_page(outcome));
+        let overview = Box::new(Overview::new(outcome));
         let memory = self.host.used_memory_bytes();
         self.report_verification();
         self.send_trailing_zero_offsets();
@@ -635,6 +635,3 @@ fn throttled_progress<H: WorkerHost>(
 fn progress_response(Progress { bytes, of }: Progress) -> Response {
     Response::Progress { bytes, of }
 }
-
-#[doc(hidden)]
-pub use crate::compat::worker::root::*;

@@ -18,7 +18,7 @@ use std::path::PathBuf;
 use storescope::Analysis;
 use storescope::advice::Status;
 use storescope::broker::RecoveryOptions;
-use storescope::input::read_conf;
+use storescope::input::read_conf_with_broker;
 use storescope::store::StorePath;
 
 const SEEDS: u64 = 24;
@@ -110,7 +110,8 @@ fn analyse(name: &str, store: &Scratch, has_no_backup: bool) -> Analysis {
     };
     let settings = values("--set=").filter_map(|setting| setting.split_once('='));
     let conf = values("--conf=")
-        .find_map(|path| read_conf(&StorePath::new(path), &fs::read(path).unwrap()));
+        .find_map(|path| read_conf_with_broker(&StorePath::new(path), &fs::read(path).unwrap()))
+        .map(|(_, conf)| conf);
     let options = RecoveryOptions {
         release: Some(release.to_owned()),
         at: time.parse().ok(),

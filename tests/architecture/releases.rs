@@ -30,7 +30,7 @@ fn assert_tested_versions<K: ReleaseRuleSet>(broker: &dyn BrokerModel) {
         assert_eq!(release.is_proved(), agrees, "{line:?}");
         proved.extend(agrees.then_some(line.release));
     }
-    assert_eq!(proved, K::all_proved());
+    assert_eq!(proved, K::all_tested_versions());
 }
 
 #[test]

@@ -2,12 +2,13 @@
 //! to be added to a list of brokers.
 
 use super::toy::Toy;
+use crate::support::advice::bare_evidence;
+use crate::support::advice::outcome_lines;
 use crate::support::{case, recovery_options, store_of};
 use std::rc::Rc;
 use storescope::broker::{BrowseContext, RecoveryOptions};
 use storescope::contents::filter::{Filter, TextPattern};
 use storescope::contents::rows::{MessageRow, RecoveredLogState, RowFate, ScanPosition};
-use storescope::evidence::Evidence;
 use storescope::input::BrokerList;
 use storescope::kafka::Kafka;
 use storescope::language::{Language, fetched};
@@ -16,7 +17,6 @@ use storescope::report::{Format, ReportOptions, report};
 use storescope::rocketmq::RocketMq;
 use storescope::store::{Store, StorePath};
 use storescope::view_model::common::steps;
-use storescope::view_model::text;
 
 const BROKERS: BrokerList = BrokerList(&[&Toy, &Kafka, &RocketMq]);
 
@@ -72,7 +72,7 @@ fn a_third_party_broker_supports_recovery_playback_check_report_and_search() {
 
     let wrote = |step| outcome.map.at(&outcome.trace, step).files[0].wrote;
     assert_eq!([wrote(0), wrote(1), wrote(2)], [23, 23, 16]);
-    let whole = text::outcome_lines(&outcome, Language::English)
+    let whole = outcome_lines(&outcome, Language::English)
         .join("\n")
         .replace('\u{a0}', " ");
     assert!(
@@ -93,7 +93,7 @@ fn a_third_party_broker_supports_recovery_playback_check_report_and_search() {
         words: AuthorNotes::default(),
         picture: None,
     };
-    let evidence = Evidence::from_outcome(outcome.clone());
+    let evidence = bare_evidence(outcome.clone());
     assert!(report(evidence, &wanted).contains("no record at 16"));
 
     let known = RecoveredLogState::of(&outcome);

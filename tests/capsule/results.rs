@@ -1,19 +1,18 @@
 //! A capsule gives the same results as its store, however few of the store's bytes it contains.
 
 use crate::report::document::report_options;
+use crate::support::advice::bare_evidence;
 use crate::support::case::Case;
 use crate::support::kafka::KafkaCase;
 use crate::support::sampling::sample;
 use crate::support::{self, case, cases, kafka, recovery_options, store_of};
 use serde_json::Value;
 use std::rc::Rc;
-use storescope::analysis::collect_evidence;
-use storescope::analysis::{assess_and_record_advice, try_other_releases};
+use storescope::Analysis;
 use storescope::broker::RecoveryOptions;
 use storescope::capsule;
 use storescope::capsule::open::Capsule;
-use storescope::capsule::pack::{PackedCapsule, pack};
-use storescope::evidence::Evidence;
+use storescope::capsule::pack::PackedCapsule;
 use storescope::evidence::aliases::Aliases;
 use storescope::input::{self, OpenedStore};
 use storescope::language::Language;
@@ -23,7 +22,6 @@ use storescope::operations;
 use storescope::planner::assessment::AssessmentScope;
 use storescope::report::{Format, ReportOptions, report};
 use storescope::store::{ReadAt, ReadError, Store, StorePath};
-use storescope::view_model::text;
 
 /// The time at which the capsules are made and the broker would start.
 const NOW: i64 = 1_766_000_000_000;
@@ -57,9 +55,7 @@ pub fn opened(packed: &PackedCapsule) -> Capsule {
 fn analysis_results(opened: &OpenedStore, asked: &RecoveryOptions) -> [Value; 4] {
     let asked = asked.with_config(opened.conf.as_ref());
     let store = &opened.store;
-    let mut started = operations::recover(store, &asked, false, &mut |_| {}).unwrap();
-    let findings = &mut started.outcome.findings;
-    findings.splice(0..0, opened.findings.iter().cloned());
+    let started = operations::recover(store, &asked, false, &mut |_| {}).unwrap();
     let scope = AssessmentScope {
         whole_log: true,
         faster_plans: true,
@@ -69,11 +65,9 @@ fn analysis_results(opened: &OpenedStore, asked: &RecoveryOptions) -> [Value; 4]
     let keep = &mut |loss| losses.push(loss);
     operations::losses(store, &started, &asked, keep, &mut |_| {}).unwrap();
     let positions = operations::consumer_offsets(store, &started, &asked).unwrap();
-    let plans =
-        assess_and_record_advice(store, &mut started, &asked, scope, &mut drop, &mut drop).unwrap();
-    let mut outcome = without_forecast(started.outcome);
-    text::fill_sentences(&mut outcome);
-    outcome.candidates = try_other_releases(store, &asked, &outcome, &mut |_| {}).unwrap();
+    let analysis = Analysis::new(opened.clone(), &asked, scope);
+    let plans = analysis.plans(&mut drop).unwrap();
+    let outcome = without_forecast(analysis.outcome(&mut drop).unwrap());
     [
         serde_json::from_str(&outcome.to_json()).unwrap(),
         serde_json::to_value(losses).unwrap(),
@@ -94,8 +88,8 @@ fn packed(opened: &OpenedStore, asked: &RecoveryOptions, with_names: bool) -> Pa
         at: Some(NOW),
         ..asked.with_config(opened.conf.as_ref())
     };
-    let answers = collect_evidence(&opened.store, &opened.findings, &asked, &mut |_| {}).unwrap();
-    pack(&opened.store, answers, NOW, with_names).unwrap()
+    let mut analysis = Analysis::new(opened.clone(), &asked, AssessmentScope::default());
+    analysis.capsule(with_names, NOW, &mut drop).unwrap()
 }
 
 /// A capsule also stores which files retention deletes, which recovery alone does not say.
@@ -375,10 +369,7 @@ fn a_report_from_a_capsule_is_the_report_from_the_store() {
             made_ms: Some(NOW),
             ..report_options(Format::Html, Language::English)
         };
-        report(
-            Evidence::from_outcome(without_forecast(started.outcome)),
-            &wanted,
-        )
+        report(bare_evidence(without_forecast(started.outcome)), &wanted)
     });
     assert_eq!(ours, theirs);
 }

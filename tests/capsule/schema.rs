@@ -1,11 +1,11 @@
 //! The evidence in a capsule has exactly the fields that `evidence-schema.txt` lists.
 
+use crate::support::advice::evidence_of;
 use crate::support::kafka::KafkaCase;
 use crate::support::{self, case, kafka, recovery_options, root, store_of};
 use rmpv::Value;
 use std::collections::BTreeSet;
 use std::fs;
-use storescope::analysis::collect_evidence;
 use storescope::broker::RecoveryOptions;
 use storescope::store::Store;
 
@@ -52,7 +52,7 @@ fn fields_of(store: &Store, asked: &RecoveryOptions) -> BTreeSet<String> {
         at: Some(1_900_000_000_000),
         ..asked.clone()
     };
-    let evidence = collect_evidence(store, &[], &asked, &mut drop).unwrap();
+    let evidence = evidence_of(store, &asked);
     let bytes = rmp_serde::to_vec_named(&evidence).unwrap();
     let mut fields = BTreeSet::new();
     add_fields(

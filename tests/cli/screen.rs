@@ -1,9 +1,9 @@
 //! Tests the terminal result and the report on stores that complete brokers wrote.
 
+use crate::support::advice::evidence_of;
 use crate::support::scratch::{Scratch, stdout};
 use std::fs;
 use std::process::Command;
-use storescope::analysis::collect_evidence;
 use storescope::broker::RecoveryOptions;
 use storescope::store::disk;
 use textwrap::core::display_width;
@@ -175,7 +175,7 @@ fn the_diagram_of_a_report_shows_all_the_damage_among_more_than_ten_thousand_los
         ..RecoveryOptions::default()
     };
     let analysis = storescope::Analysis::open(&store.store, &options).unwrap();
-    let evidence = collect_evidence(analysis.store(), &[], &options, &mut drop).unwrap();
+    let evidence = evidence_of(analysis.store(), &options);
     let damage: Vec<_> = evidence
         .damage
         .iter()

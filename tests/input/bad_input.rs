@@ -1,11 +1,11 @@
 //! Tests input that is not a store, or only part of one. A finding names the file and the problem,
 //! the rest is still shown, and nothing panics.
 
+use crate::support::advice::analysis_of;
 use crate::support::case::StoreFiles;
 use crate::support::texts::shows;
 use crate::support::{case, recovery_options, store_of};
 use std::rc::Rc;
-use storescope::analysis;
 use storescope::broker::RecoveryOptions;
 use storescope::input;
 use storescope::model::Fact;
@@ -116,7 +116,9 @@ fn where_there_is_no_store_there_is_no_verdict() {
             let outcome = outcome(input_files(files), &asked);
             assert_eq!(outcome.end.kind, EndKind::Unreadable, "{files:?}");
             let store = input::open(input_files(files)).store;
-            let others = analysis::try_other_releases(&store, &asked, &outcome, &mut |_| {});
+            let others = analysis_of(&store, &asked)
+                .outcome(&mut drop)
+                .map(|outcome| outcome.candidates);
             assert_eq!(
                 others,
                 Ok(Vec::new()),

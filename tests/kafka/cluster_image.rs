@@ -13,7 +13,7 @@ use storescope::language::Language;
 use storescope::model::result::outcome::EndKind;
 use storescope::store::{Store, StorePath};
 use storescope::view_model::common::steps;
-use storescope::view_model::results::verdict;
+use storescope::view_model::{advice, text};
 
 static CASES: LazyLock<Vec<Case>> = LazyLock::new(|| of_subject("image"));
 
@@ -32,16 +32,15 @@ fn the_metadata_log_is_recovered_and_read_as_the_real_node_does() {
 fn every_metadata_rule_matters_and_has_complete_texts() {
     let fired = parallel_map(&CASES, |case| {
         let outcome = recover_case(case, None).outcome;
-        let last = outcome.map.at(&outcome.trace, u32::MAX);
         for language in Language::ALL {
-            let verdict = verdict::verdict(&outcome, &last, language);
+            let next = advice::sentence(&outcome, None, language);
             let steps = outcome.trace.steps.iter();
-            let said = steps.map(|step| steps::sentence(step, language));
-            for said in said
-                .chain([verdict.headline, verdict.next])
-                .chain(verdict.because)
-            {
-                assert!(!said.to_string().contains('{'), "{said}");
+            let said = steps
+                .map(|step| steps::sentence(step, language))
+                .chain([next]);
+            let said = said.map(|sentence| sentence.to_string());
+            for said in said.chain(text::verdict_lines(&outcome, language)) {
+                assert!(!said.contains('{'), "{said}");
             }
         }
         let steps = outcome.trace.steps.iter();

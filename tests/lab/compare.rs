@@ -1,10 +1,10 @@
 //! Compares one store under several versions, settings or edits, and the logs of two stores.
 
 use crate::support;
+use crate::support::advice::assessed;
 use crate::support::kafka::KafkaCase;
 use crate::support::{case, kafka, recovery_options, store_of};
 use std::rc::Rc;
-use storescope::analysis::try_other_releases;
 use storescope::broker::RecoveryOptions;
 use storescope::cluster::logs;
 use storescope::input;
@@ -150,7 +150,7 @@ fn every_candidate_gets_a_verdict_if_the_files_do_not_reveal_the_version() {
     .recover(&store, &mut |_| {})
     .unwrap()
     .outcome;
-    let found = try_other_releases(&store, &nobody_said, &outcome, &mut |_| {}).unwrap();
+    let found = assessed(&store, &nobody_said).0.candidates;
     assert!(!found.is_empty());
     for candidate in &found {
         assert!(!candidate.releases.contains(&outcome.broker.release));

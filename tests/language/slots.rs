@@ -7,7 +7,7 @@ use storescope::language::{Language, Sentence, numbers, sentence};
 use storescope::model::Facts;
 use storescope::model::result::outcome::Outcome;
 use storescope::view_model::common::steps;
-use storescope::view_model::results::verdict;
+use storescope::view_model::{advice, text};
 
 /// Returns true if a sentence has an empty slot, which is rendered as its name in braces.
 fn has_empty_slot(sentence: &Sentence) -> bool {
@@ -49,16 +49,13 @@ fn empty_slots(outcome: &Outcome, language: Language) -> BTreeSet<String> {
         let key = format!("finding.{}", finding.id);
         look(key.clone(), &language.sentence(&key, &finding.facts));
     }
-    let last = outcome.map.at(&outcome.trace, u32::MAX);
-    let verdict = verdict::verdict(outcome, &last, language);
-    look("headline".to_owned(), &verdict.headline);
-    look("next".to_owned(), &verdict.next);
-    for because in &verdict.because {
-        look("because".to_owned(), because);
+    for line in text::verdict_lines(outcome, language) {
+        look("verdict".to_owned(), &Sentence::plain(&line));
     }
-    for chip in &verdict.chips {
-        look("chip".to_owned(), &chip.text);
-    }
+    look(
+        "next".to_owned(),
+        &advice::sentence(outcome, None, language),
+    );
     found
 }
 

@@ -4,6 +4,7 @@
 mod targets;
 
 use crate::store::archives::content;
+use crate::support::advice::analysis_of;
 use crate::support::archives::{entries_of, gz, tar_of, zip_of};
 use crate::support::case::{entries, unpack};
 use crate::support::damage::SeededRng;
@@ -13,9 +14,7 @@ use rawzip::CompressionMethod;
 use std::path::Path;
 use std::rc::Rc;
 use std::{env, fs};
-use storescope::analysis::collect_evidence;
 use storescope::broker::RecoveryOptions;
-use storescope::capsule::pack::pack;
 use storescope::store::archive::{self, Limits};
 
 const TRIALS: u64 = 300;
@@ -116,10 +115,10 @@ fn damaged_logs_are_survived() {
 fn damaged_capsules_are_survived() {
     let store = store_of(case("crash-tiny").store());
     let inputs = [false, true].map(|with_names| {
-        let evidence =
-            collect_evidence(&store, &[], &RecoveryOptions::default(), &mut |_| {}).unwrap();
+        let mut analysis = analysis_of(&store, &RecoveryOptions::default());
         let mut zip = Vec::new();
-        pack(&store, evidence, 0, with_names)
+        analysis
+            .capsule(with_names, 0, &mut drop)
             .unwrap()
             .write(&mut zip)
             .unwrap();

@@ -1,8 +1,3 @@
-//! What released versions offered keeps working: their files, their output and their Rust items.
+//! The files and the output of released versions keep working.
 
-mod broker_trait;
 mod files;
-mod former_paths;
-mod paths;
-mod texts;
-mod unsupported;

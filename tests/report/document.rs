@@ -1,6 +1,8 @@
 //! A report agrees with the outcome, contains no user data unless requested, and is safe to open.
 
 use crate::support;
+use crate::support::advice::bare_evidence;
+use crate::support::advice::evidence_of;
 use crate::support::case::Case;
 use crate::support::kafka::KafkaCase;
 use crate::support::sampling::sample;
@@ -9,7 +11,6 @@ use crate::support::{case, cases, recover, recovery_options, store_of};
 use sha2::{Digest, Sha256};
 use std::collections::BTreeSet;
 use std::rc::Rc;
-use storescope::analysis::collect_evidence;
 use storescope::evidence::Evidence;
 use storescope::evidence::inputs::{self, InputFile};
 use storescope::facts;
@@ -53,7 +54,7 @@ pub fn report_options(format: Format, language: Language) -> ReportOptions {
 fn evidence_with_inputs(outcome: &Outcome, inputs: &[InputFile]) -> Evidence {
     Evidence {
         inputs: Some(inputs.to_vec()),
-        ..Evidence::from_outcome(outcome.clone())
+        ..bare_evidence(outcome.clone())
     }
 }
 
@@ -82,13 +83,7 @@ fn clean(text: &str) -> String {
 
 fn assessed(name: &str) -> Evidence {
     let case = case(name);
-    collect_evidence(
-        &store_of(case.store()),
-        &[],
-        &recovery_options(&case),
-        &mut drop,
-    )
-    .unwrap()
+    evidence_of(&store_of(case.store()), &recovery_options(&case))
 }
 
 #[test]

@@ -16,7 +16,8 @@ use storescope::report::loss_export::ExportFormat;
 use storescope::report::{Figure, Format, ReportOptions};
 use storescope::store::{Store, StorePath};
 use storescope::view_model::summary::edited_notice_from_findings;
-use storescope::worker::{Host, RequestHandler};
+use storescope::worker::RequestHandler;
+use storescope::worker::WorkerHost;
 
 const CASE: &str = "crash-intact";
 const NOTICE: &str = "Simulation on an edited copy.";
@@ -26,26 +27,26 @@ struct Page {
     answered: RefCell<Option<(Answer, Vec<u8>)>>,
 }
 
-impl Host for Page {
+impl WorkerHost for Page {
     type File = Vec<u8>;
 
-    fn dropped(&self) -> Result<Store, String> {
+    fn input_files(&self) -> Result<Store, String> {
         Ok(store_of(case(CASE).store()))
     }
 
-    fn expect_reading(&self) {}
+    fn prefetch_input_files(&self) {}
 
-    fn post(&self, response: &Response, file: Option<Vec<u8>>) {
+    fn send_response(&self, response: &Response, file: Option<Vec<u8>>) {
         if let Response::Answered { answer, .. } = response {
             *self.answered.borrow_mut() = Some((answer.clone(), file.unwrap_or_default()));
         }
     }
 
-    fn now(&self) -> i64 {
+    fn now_ms(&self) -> i64 {
         1_700_000_000_000
     }
 
-    fn memory(&self) -> f64 {
+    fn used_memory_bytes(&self) -> f64 {
         0.0
     }
 }

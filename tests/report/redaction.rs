@@ -16,13 +16,13 @@ use sha1::Sha1;
 use sha2::{Digest, Sha256};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::rc::Rc;
-use storescope::analysis::collect_evidence;
+use storescope::Analysis;
 use storescope::broker::RecoveryOptions;
 use storescope::capsule::open::Capsule;
-use storescope::capsule::pack::pack;
 use storescope::input;
 use storescope::language::Language;
 use storescope::model::Fact;
+use storescope::planner::assessment::AssessmentScope;
 use storescope::report::{Format, ReportOptions, report};
 use storescope::store::{Store, StorePath};
 
@@ -187,8 +187,8 @@ fn all_reports(store: StoreFiles, name: &str, asked: &RecoveryOptions) -> Option
         dropped.insert(StorePath::new(&path), Rc::new(bytes));
     }
     let opened = input::SUPPORTED.open(dropped, asked, &mut |_| {}).ok()?;
-    let asked = asked.with_config(opened.conf.as_ref());
-    let evidence = collect_evidence(&opened.store, &opened.findings, &asked, &mut |_| {}).ok()?;
+    let mut analysis = Analysis::new(opened, asked, AssessmentScope::default());
+    let evidence = analysis.evidence(&mut drop).ok()?;
     let mut text = String::new();
     for format in [Format::Html, Format::Markdown, Format::Json] {
         for language in Language::ALL {
@@ -200,7 +200,7 @@ fn all_reports(store: StoreFiles, name: &str, asked: &RecoveryOptions) -> Option
         }
     }
     // Add the contents of a redacted capsule, with its numbers in decimal.
-    let packed = pack(&opened.store, evidence, 0, false).unwrap();
+    let packed = analysis.capsule(false, 0, &mut drop).unwrap();
     let Capsule {
         about, evidence, ..
     } = capsule::opened(&packed);

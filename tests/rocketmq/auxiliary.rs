@@ -2,6 +2,7 @@
 //! nothing about them.
 
 use crate::support;
+use crate::support::advice::outcome_lines;
 use crate::support::case::{Case, LayoutCase, StoreFiles};
 use crate::support::checks::{self, assert_found, kinds};
 use crate::support::{auxiliary, case, recovery_options, store_of};
@@ -11,6 +12,7 @@ use storescope::contents::rows::{PullRequest, RecoveredLogState};
 use storescope::decode::fields::{FieldTree, Value};
 use storescope::input;
 use storescope::language::Language;
+use storescope::language::keys;
 use storescope::model::Fact;
 use storescope::model::replay::trace::StoreSnapshotPoint;
 use storescope::model::result::outcome::{EndKind, Fate};
@@ -19,8 +21,7 @@ use storescope::operations;
 use storescope::rocketmq;
 use storescope::rocketmq::options;
 use storescope::store::StorePath;
-use storescope::view_model::results::verdict::{Verdict, verdict};
-use storescope::view_model::{Tone, text};
+use storescope::view_model::text;
 
 /// Modifies a cleanly shut down store, and recovers it.
 fn recover_modified(change: impl FnOnce(&mut StoreFiles)) -> Outcome {
@@ -50,10 +51,6 @@ fn with(path: &str, bytes: &[u8]) -> Outcome {
     recover_modified(|store| {
         store.files.insert(path.to_owned(), bytes.to_vec());
     })
-}
-
-fn verdict_of(outcome: &Outcome, language: Language) -> Verdict {
-    verdict(outcome, &outcome.map.at(&outcome.trace, u32::MAX), language)
 }
 
 fn finding_with_id<'o>(outcome: &'o Outcome, id: &str) -> &'o Finding {
@@ -92,26 +89,19 @@ fn a_limit_is_in_the_headline_in_a_chip_in_the_text_and_in_the_json() {
             .iter()
             .any(|found| found["id"] == id && (found["limits"] == true) == finding.limits);
         assert!(in_json, "{id}");
-        let lines = text::outcome_lines(&outcome, Language::English);
+        let lines = outcome_lines(&outcome, Language::English);
         assert!(lines.iter().any(|line| line.contains(&finding.sentence)));
         if !finding.limits {
             continue;
         }
         for language in Language::ALL {
-            let verdict = verdict_of(&outcome, language);
-            let chip = language.plain(&format!("chip.{id}"), &finding.facts);
-            let chips: Vec<String> = verdict.chips.iter().map(|c| c.text.to_string()).collect();
-            assert!(chips.contains(&chip), "{id}: {chips:?}");
+            let verdict = text::verdict_lines(&outcome, language);
             let grave = finding.severity < Severity::Info && outcome.end.kind == EndKind::Started;
             if grave {
                 let name = language.plain(&format!("limit.{id}"), &finding.facts);
-                let headline = verdict.headline.to_string();
-                assert!(headline.contains(&name), "{headline}");
-                assert_eq!(verdict.tone, Tone::Warn, "{id}");
+                assert!(verdict[0].contains(&name), "{verdict:?}");
                 let all_there = language.plain("verdict.all-there", &finding.facts);
-                let because: Vec<String> =
-                    verdict.because.iter().map(ToString::to_string).collect();
-                assert!(!because.contains(&all_there), "{id}: {because:?}");
+                assert!(!verdict.contains(&all_there), "{id}: {verdict:?}");
             }
         }
         let grave = finding.severity < Severity::Info;
@@ -135,11 +125,8 @@ fn queues_in_rocksdb_are_neither_lost_nor_rebuilt_as_files() {
     };
     let outcome = recover_modified(in_rocksdb);
     let finding = finding_with_id(&outcome, "beside-rocksdb-queues");
-    let why = verdict_of(&outcome, Language::English).because;
-    assert_eq!(
-        why.first().map(ToString::to_string),
-        Some(finding.sentence.clone())
-    );
+    let verdict = text::verdict_lines(&outcome, Language::English);
+    assert_eq!(verdict[1], finding.sentence);
     assert_eq!(outcome.counts.queue_entries_rebuilt, 0);
     let made = outcome.files.iter().filter(|file| file.before.is_none());
     let queues = made.filter(|file| file.role == "consumeQueue").count();
@@ -195,10 +182,10 @@ fn a_dledger_store_with_an_ordinary_commit_log_gets_no_verdict() {
     let outcome = with(path, &bytes);
     assert_eq!(outcome.end.kind, EndKind::Unreadable);
     assert!(outcome.end.sentence.contains("DLedger"), "{outcome:?}");
-    let verdict = verdict_of(&outcome, Language::English);
-    assert_eq!(verdict.tiles, Vec::new(), "no zero that nobody counted");
-    let why = verdict.because.first().map(ToString::to_string);
-    assert!(why.is_some_and(|why| why.contains("DLedger")));
+    let details = text::detail_lines(&outcome, Language::English);
+    let is_tile = |line: &String| line.ends_with(Language::English.text(keys::TILE_INDEX_REBUILT));
+    assert!(!details.iter().any(is_tile), "no zero that nobody counted");
+    assert!(text::verdict_lines(&outcome, Language::English)[1].contains("DLedger"));
     let entries = finding_with_id(&outcome, "beside-dledger")
         .facts
         .get("entries");
@@ -230,7 +217,8 @@ fn what_every_5_x_broker_makes_limits_nothing() {
         }
     });
     assert!(!outcome.is_limited());
-    assert_eq!(verdict_of(&outcome, Language::English).tone, Tone::Verified);
+    assert_eq!(outcome.end.kind, EndKind::Started);
+    assert!(outcome.hazards().next().is_none());
 }
 
 #[test]

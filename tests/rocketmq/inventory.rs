@@ -4,7 +4,7 @@
 use crate::support::{case_of, recover, recovery_options, root, store_of};
 use std::fs;
 use std::rc::Rc;
-use storescope::input::read_conf;
+use storescope::input::read_conf_with_broker;
 use storescope::store::StorePath;
 use walkdir::WalkDir;
 
@@ -16,7 +16,7 @@ fn limits(settings: &str, files: &[(&str, &str)]) -> Vec<String> {
         store.insert(StorePath::new(path), Rc::new(text.as_bytes().to_vec()));
     }
     let text = format!("storePathRootDir=/data\n{settings}").into_bytes();
-    let conf = read_conf(&StorePath::new("broker.conf"), &text).unwrap();
+    let (_, conf) = read_conf_with_broker(&StorePath::new("broker.conf"), &text).unwrap();
     let options = recovery_options(&case).with_config(Some(&conf));
     let outcome = recover(&store, &options).outcome;
     let limits = outcome.findings.iter().filter(|finding| finding.limits);

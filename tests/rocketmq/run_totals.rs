@@ -3,6 +3,7 @@
 
 use crate::store::passes::{Message, QUEUES};
 use crate::support::incidents::LOG;
+use crate::support::plans::plans_of;
 use fastrand::Rng;
 use rayon::prelude::*;
 use serde_json::{Value, json};
@@ -11,7 +12,6 @@ use std::rc::Rc;
 use storescope::broker::{RecoveryOptions, RecoveryResult};
 use storescope::input;
 use storescope::operations;
-use storescope::planner;
 use storescope::store::stripes::{RecordTotals, ScanTask, StripeResults, TotalsKind};
 use storescope::store::{ReadAt, ReadError, Store, StorePath};
 
@@ -149,13 +149,13 @@ fn trials_have_the_same_results_with_and_without_totals() {
         }
         let [expected, actual] = [plain, cached].map(|store| {
             let first = start(&store, &options);
-            let plans = planner::assessment::find_plans(&store, &first, &options, &mut drop);
+            let plans = plans_of(&store, &options);
             let trial = start(&store, &options);
             let mut crashed = first.stages.last().unwrap().after.to_store();
             crashed.insert(StorePath::new("abort"), Rc::new(Vec::new()));
             let second = start(&crashed, &options);
             let startups = [trial, second].map(|started| describe(&store, &started, &options));
-            json!([plans.unwrap(), startups])
+            json!([plans, startups])
         });
         assert!(actual == expected, "seed {seed}:\n{actual}\n{expected}");
     });

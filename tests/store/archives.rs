@@ -7,7 +7,7 @@ use rawzip::CompressionMethod;
 use std::fs::{self, File};
 use std::io::{Seek, SeekFrom, Write};
 use std::rc::Rc;
-use storescope::Analysis;
+use storescope::analysis::nodes::open_nodes_and_summaries;
 use storescope::broker::{BadRequest, RecoveryOptions};
 use storescope::input::{self, OpenedStore};
 use storescope::language::Language;
@@ -753,7 +753,8 @@ fn each_node_in_an_archive_is_told_what_was_left_out() {
         ("n2/commitlog/00000000000000000000", Some(b"new")),
     ]);
     let files = input_files(&[("nodes.tar", tar)]);
-    let nodes = Analysis::nodes_from_files(files, &RecoveryOptions::default(), &mut drop);
+    let (nodes, _) =
+        open_nodes_and_summaries(files, &RecoveryOptions::default(), &mut drop).unwrap();
     assert_eq!(nodes.len(), 2);
     for (name, node) in nodes {
         let lines = input_findings(node.opened());

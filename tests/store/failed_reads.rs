@@ -10,7 +10,7 @@ use std::path::Path;
 use std::rc::Rc;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use storescope::analysis::assess_and_record_advice;
+use storescope::Analysis;
 use storescope::broker::RecoveryOptions;
 use storescope::cluster::{self, Node};
 use storescope::input;
@@ -19,7 +19,6 @@ use storescope::language::Language;
 use storescope::model::result::advice::AdvisedAction;
 use storescope::model::result::outcome::EndKind;
 use storescope::model::{Location, Outcome};
-use storescope::operations;
 use storescope::planner::assessment::AssessmentScope;
 use storescope::store::as_zip::write_zip;
 use storescope::store::stripes::{ScanTask, ScanThreadPool, StripeResults};
@@ -78,21 +77,15 @@ fn assess_with_bad_sectors(folder: &Path, path: &str, bad: Range<u64>) -> Option
         let files = opened.store.files();
         files.for_each(|(_, file)| file.conserve_memory());
     }
-    let request = RecoveryOptions::default().with_config(opened.conf.as_ref());
-    let mut started = operations::recover(&opened.store, &request, false, &mut |_| {}).unwrap();
-    let scope = AssessmentScope::default();
-    let plans = assess_and_record_advice(
-        &opened.store,
-        &mut started,
-        &request,
-        scope,
-        &mut drop,
-        &mut |_| {},
+    let analysis = Analysis::new(
+        opened,
+        &RecoveryOptions::default(),
+        AssessmentScope::default(),
     );
+    let outcome = analysis.outcome(&mut drop).unwrap();
     if !file.has_failed.load(Ordering::Relaxed) {
         return None;
     }
-    let outcome = started.outcome;
     let place = format!("{path} in {}", folder.display());
     let mut limits = outcome
         .limits()
@@ -102,7 +95,7 @@ fn assess_with_bad_sectors(folder: &Path, path: &str, bad: Range<u64>) -> Option
         "{place} is not named"
     );
     drop(limits);
-    let action = AdvisedAction::of(&outcome, plans.as_deref().ok());
+    let action = analysis.diagnosis(&mut drop).unwrap().action();
     assert_eq!(action, AdvisedAction::Unknown, "{place}");
     Some(outcome)
 }

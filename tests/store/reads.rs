@@ -16,7 +16,8 @@ use storescope::model::replay::trace::StoreSnapshotPoint;
 use storescope::protocol::{Answer, Question, Request, Response};
 use storescope::store::stripes::{ScanTask, ScanThreadPool, StripeResults};
 use storescope::store::{ReadAt, ReadError, Store, disk};
-use storescope::worker::{Host, RequestHandler};
+use storescope::worker::RequestHandler;
+use storescope::worker::WorkerHost;
 
 const MIB: u64 = 1 << 20;
 /// 2026-12-25T23:30Z, shortly after the stores were written.
@@ -60,29 +61,29 @@ struct Browser {
     responses: RefCell<Vec<(Response, u64)>>,
 }
 
-impl Host for Browser {
+impl WorkerHost for Browser {
     type File = Vec<u8>;
 
-    fn dropped(&self) -> Result<Store, String> {
+    fn input_files(&self) -> Result<Store, String> {
         Ok(self.store.clone())
     }
 
-    fn expect_reading(&self) {}
+    fn prefetch_input_files(&self) {}
 
-    fn post(&self, response: &Response, _: Option<Vec<u8>>) {
+    fn send_response(&self, response: &Response, _: Option<Vec<u8>>) {
         let entry = (response.clone(), self.bytes_read.load(Ordering::Relaxed));
         self.responses.borrow_mut().push(entry);
     }
 
-    fn now(&self) -> i64 {
+    fn now_ms(&self) -> i64 {
         NOW_MS
     }
 
-    fn memory(&self) -> f64 {
+    fn used_memory_bytes(&self) -> f64 {
         0.0
     }
 
-    fn has_idle_time(&self) -> bool {
+    fn verifies_zeros_when_idle(&self) -> bool {
         self.has_idle_time
     }
 }

@@ -1,20 +1,61 @@
-//! The advice for a store, as the command line and the page give it.
+//! The advice and the evidence for a store, as the command line and the page get them.
 
-use super::recover;
-use storescope::analysis::assess_and_record_advice;
+use storescope::Analysis;
 use storescope::broker::RecoveryOptions;
+use storescope::evidence::Evidence;
+use storescope::input::OpenedStore;
 use storescope::language::Language;
 use storescope::model::Outcome;
+use storescope::model::result::plan::Plan;
 use storescope::planner::assessment::AssessmentScope;
 use storescope::store::Store;
 use storescope::view_model::advice::sentence;
+use storescope::view_model::text;
+
+/// Returns the analysis of a store that needs no opening.
+pub fn analysis_of(store: &Store, asked: &RecoveryOptions) -> Analysis {
+    let opened = OpenedStore::new(store.clone(), Vec::new());
+    Analysis::new(opened, asked, AssessmentScope::default())
+}
+
+/// Returns the outcome with its advice, and the plans.
+pub fn assessed(store: &Store, asked: &RecoveryOptions) -> (Outcome, Vec<Plan>) {
+    let analysis = analysis_of(store, asked);
+    let outcome = analysis.outcome(&mut drop).unwrap();
+    (outcome, analysis.plans(&mut drop).unwrap().to_vec())
+}
 
 /// Returns the outcome with its advice, and the advice in words.
 pub fn advised(store: &Store, asked: &RecoveryOptions, language: Language) -> (Outcome, String) {
-    let mut started = recover(store, asked);
-    let scope = AssessmentScope::default();
-    let plans =
-        assess_and_record_advice(store, &mut started, asked, scope, &mut drop, &mut drop).unwrap();
-    let advice = sentence(&started.outcome, Some(&plans), language).to_string();
-    (started.outcome, advice)
+    let (outcome, plans) = assessed(store, asked);
+    let advice = sentence(&outcome, Some(&plans), language).to_string();
+    (outcome, advice)
+}
+
+pub fn evidence_of(store: &Store, asked: &RecoveryOptions) -> Evidence {
+    analysis_of(store, asked).evidence(&mut drop).unwrap()
+}
+
+/// Returns evidence that has nothing but the outcome.
+pub fn bare_evidence(outcome: Outcome) -> Evidence {
+    Evidence {
+        asked: RecoveryOptions::default(),
+        findings: Vec::new(),
+        outcome,
+        losses: None,
+        plans: None,
+        checked: None,
+        positions: None,
+        inputs: None,
+        lost_topics: None,
+        first_hour: Vec::new(),
+        damage: Vec::new(),
+    }
+}
+
+/// Returns the verdict and the details, as `recover` prints them.
+pub fn outcome_lines(outcome: &Outcome, language: Language) -> Vec<String> {
+    let mut lines = text::verdict_lines(outcome, language);
+    lines.extend(text::detail_lines(outcome, language));
+    lines
 }

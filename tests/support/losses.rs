@@ -8,7 +8,7 @@ use storescope::model::result::losses::Loss;
 use storescope::model::result::outcome::EndKind;
 use storescope::operations;
 use storescope::store::Store;
-use storescope::view_model::results::verdict::verdict;
+use storescope::view_model::text;
 
 /// Returns every lost message. Panics if one is listed twice, or if the headline or a tile has
 /// another count.
@@ -32,12 +32,10 @@ pub fn lost_messages(store: &Store, asked: &RecoveryOptions) -> Vec<Loss> {
 }
 
 fn assert_verdict_count(outcome: &Outcome, lost: i64) {
-    let last = outcome.map.at(&outcome.trace, u32::MAX);
-    let verdict = verdict(outcome, &last, Language::English);
-    let headline = verdict.headline.to_string();
-    let tile = |id| Some(verdict.tiles.iter().find(|tile| tile.id == id)?.value);
-    let refetched = tile("refetched").unwrap_or(0);
-    assert_eq!(tile("lost"), Some(lost - refetched), "{headline}");
+    let headline = &text::verdict_lines(outcome, Language::English)[0];
+    let counted = outcome.losses.unwrap();
+    let counted = counted.permanently_lost_user_messages() + counted.refetched_user_messages();
+    assert_eq!(counted, lost as u64, "{headline}");
     let said = format!(" {}\u{a0}", numbers::grouped(lost));
     let is_said = headline.starts_with("The broker will start.") && headline.contains(&said);
     assert!(lost == 0 || is_said, "{lost} are lost: {headline}");

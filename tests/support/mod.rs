@@ -142,7 +142,11 @@ pub fn recover_with_state(store: &Store, asked: &RecoveryOptions) -> RecoveryRes
 fn run_recovery(store: &Store, asked: &RecoveryOptions, with_state: bool) -> RecoveryResult {
     let recovered = operations::recover(store, asked, with_state, &mut |_| {});
     let mut recovered = recovered.unwrap_or_else(|bad| panic!("{bad:?}"));
-    operations::add_retention_forecast(store, &mut recovered, asked);
+    if let Some(at) = asked.at
+        && let Some(forecast) = operations::first_hour_retention(store, &recovered, asked, at)
+    {
+        recovered.outcome.add_retention(at, forecast);
+    }
     recovered
 }
 

@@ -1,16 +1,21 @@
 //! Helpers to compute and inspect repair plans.
 
+use super::advice::analysis_of;
 use storescope::broker::RecoveryOptions;
 use storescope::model::edit::Edit;
 use storescope::model::result::plan::Plan;
-use storescope::operations;
-use storescope::planner::assessment;
+use storescope::planner::assessment::AssessmentScope;
 use storescope::store::Store;
 
 /// Returns the plans for a store, best first.
 pub fn plans_of(store: &Store, asked: &RecoveryOptions) -> Vec<Plan> {
-    let started = operations::recover(store, asked, false, &mut |_| {}).unwrap();
-    assessment::find_plans(store, &started, asked, &mut |_| {}).unwrap()
+    let scope = AssessmentScope {
+        whole_log: true,
+        faster_plans: true,
+        ..AssessmentScope::default()
+    };
+    let analysis = analysis_of(store, asked).with_scope(scope);
+    analysis.plans(&mut drop).unwrap().to_vec()
 }
 
 /// Returns the best plan that needs no outside files, and the plan that starts the store unchanged.

@@ -1,9 +1,9 @@
 //! The cause names the damage as an operator would, before the check that it fails.
 
+use crate::support::advice::evidence_of;
 use crate::support::case::StoreFiles;
 use crate::support::kafka::KafkaCase;
 use crate::support::{case, kafka, recovery_options, store_of};
-use storescope::analysis::collect_evidence;
 use storescope::broker::RecoveryOptions;
 use storescope::language::Language;
 use storescope::view_model::summary::summary;
@@ -20,7 +20,7 @@ impl Log {
     fn cause(&self, damage: impl Fn(&mut Vec<u8>)) -> String {
         let mut files = self.files.clone();
         damage(files.files.get_mut(&self.path).unwrap());
-        let evidence = collect_evidence(&store_of(files), &[], &self.options, &mut drop).unwrap();
+        let evidence = evidence_of(&store_of(files), &self.options);
         let plans = evidence.plans.as_deref();
         let cause = summary(&evidence.outcome, plans, &[], Language::English).cause;
         cause.unwrap().to_string().replace('\u{a0}', " ")

@@ -1,5 +1,6 @@
 //! The result diagram of every recorded case marks each loss.
 
+use super::tracks::draw_result;
 use crate::support::kafka::KafkaCase;
 use crate::support::{self, kafka, parallel_map};
 use storescope::broker::RecoveryOptions;
@@ -9,7 +10,7 @@ use storescope::operations;
 use storescope::store::Store;
 use storescope::view_model::diagram::data::DiagramData;
 use storescope::view_model::diagram::svg::Element;
-use storescope::view_model::diagram::{self, Diagram, DiagramInput, ExpandedRowGroups};
+use storescope::view_model::diagram::{Diagram, DiagramInput};
 use storescope::view_model::layout::timeline::TimelineLayout;
 
 /// The width of the diagram in a window of 1280 pixels.
@@ -45,7 +46,7 @@ fn drawn(store: &Store, asked: &RecoveryOptions) -> Drawn {
         language: Language::English,
     };
     Drawn {
-        diagram: diagram::draw_result(&subject, ExpandedRowGroups::default(), WIDTH),
+        diagram: draw_result(&subject, WIDTH),
         has_loss: count.lost() > 0 || count.torn_bytes > 0,
         user_lost: count.lost_user_messages(),
     }

@@ -1,6 +1,7 @@
 //! Compares each headline figure across the views of the page, the terminal and the report.
 //! `invariants` applies this to every store.
 
+use crate::support::advice::bare_evidence;
 use storescope::broker::salvage::ExportSelection;
 use storescope::contents::loss_map::LossMap;
 use storescope::contents::loss_table::{LostTopic, LostTopics};
@@ -10,7 +11,8 @@ use storescope::model::result::losses::{Loss, LossCount};
 use storescope::model::result::plan::Plan;
 use storescope::model::{Facts, Outcome};
 use storescope::report::{Format, ReportOptions, report};
-use storescope::view_model::results::{consumer_offsets, losses, plans, reconcile, verdict};
+use storescope::view_model::results::amounts::amounts;
+use storescope::view_model::results::{consumer_offsets, losses, plans, reconcile};
 use storescope::view_model::summary::happened::{shutdown_and_recovery, what_happened};
 use storescope::view_model::summary::{Summary, summary};
 use storescope::{Analysis, facts};
@@ -172,36 +174,31 @@ impl Figures<'_> {
 
     fn compare_timeline(&mut self, happened: &str) {
         let last = self.outcome.map.at(&self.outcome.trace, u32::MAX);
-        let mut tiles = verdict::verdict(&self.outcome, &last, ENGLISH).tiles;
-        tiles.extend(reconcile::unlisted_losses_tile(self.plans, ENGLISH));
-        let tile = |id| {
-            let tile = tiles.iter().find(|tile| tile.id == id);
-            tile.map_or(0, |tile| u64::try_from(tile.value).unwrap())
-        };
-        self.equal(
-            "Timeline, lost",
-            tile("lost") + tile("unlisted"),
-            self.summary.lost,
-        );
+        let (losses, counts) = (self.outcome.losses.unwrap_or_default(), self.outcome.counts);
+        let lost = losses.permanently_lost_user_messages() + self.unlisted();
+        self.equal("Timeline, lost", lost, self.summary.lost);
         self.equal(
             "Timeline, refetched",
-            tile("refetched"),
+            losses.refetched_user_messages(),
             self.number("number.refetched"),
         );
         if !self.outcome.end.is_loaded() {
             return;
         }
-        for (id, key) in [
-            ("queue-cut", "happened.queue-truncated"),
-            ("queue-rebuilt", "happened.queue-rebuilt"),
-            ("index-rebuilt", "happened.index-rebuilt"),
-            ("index-lost", "happened.index-lost"),
+        for (count, key) in [
+            (counts.queue_entries_cut, "happened.queue-truncated"),
+            (
+                self.outcome.known_rebuilt_queue_entries(),
+                "happened.queue-rebuilt",
+            ),
+            (counts.index_entries_rebuilt, "happened.index-rebuilt"),
+            (counts.index_entries_lost, "happened.index-lost"),
         ] {
-            if tile(id) > 0 {
-                self.shows_text("Summary", happened, key, &facts! { n = tile(id) });
+            if count > 0 {
+                self.shows_text("Summary", happened, key, &facts! { n = count });
             }
         }
-        if let Some(offset) = verdict::amounts(&self.outcome, &last).process_offset {
+        if let Some(offset) = amounts(&self.outcome, &last).process_offset {
             let expected = Sentence::plain(&format!("processOffset {offset}"));
             self.shows("Summary", happened, &expected);
         }
@@ -247,7 +244,10 @@ impl Figures<'_> {
             let intact = export.exported - export.rescued;
             self.equal("export", intact + export.destroyed, listed);
             // What a repair saves takes the place of that count.
-            if self.summary.lost > 0 && plans::messages_saved(self.plans).is_none() {
+            let pair = plans::best_repair(self.plans).zip(Plan::unrepaired(self.plans));
+            let saved =
+                pair.map(|(best, plain)| plans::messages_saved_by(&best.expect, &plain.expect));
+            if self.summary.lost > 0 && saved.unwrap_or(0) == 0 {
                 self.equal("export, intact", intact, self.number("number.intact"));
             }
         }
@@ -321,7 +321,7 @@ impl Figures<'_> {
         let evidence = Evidence {
             plans: Some(self.plans.to_vec()),
             lost_topics: Some(self.topics.clone()),
-            ..Evidence::from_outcome(self.outcome.clone())
+            ..bare_evidence(self.outcome.clone())
         };
         let options = ReportOptions {
             format: Format::Markdown,

@@ -8,7 +8,6 @@ use storescope::contents::filter::{Filter, RowCategory};
 use storescope::contents::rows::{MessageRow, RecoveredLogState, RowContent};
 use storescope::operations::message_search::MessageSearch;
 use storescope::store::Store;
-use storescope::view_model::layout::readout;
 
 const LOG: &str = "commitlog/00000000000000000000";
 
@@ -56,6 +55,21 @@ fn offsets(rows: &[MessageRow]) -> Vec<i64> {
     messages.map(|row| row.log_offset.unwrap()).collect()
 }
 
+fn filter_at(offset: i64) -> Filter {
+    Filter {
+        stands_at: Some(offset..=offset),
+        ..Filter::default()
+    }
+}
+
+fn filter_in((from, to): (i64, i64), only: RowCategory) -> Filter {
+    Filter {
+        stands_at: Some(from..=to),
+        only: Some(only),
+        ..Filter::default()
+    }
+}
+
 #[test]
 fn a_damaged_range_is_one_row_and_every_later_message_is_listed() {
     let intact = offsets(&Table::damaged(|_| {}).rows(Filter::default()));
@@ -75,10 +89,10 @@ fn a_damaged_range_is_one_row_and_every_later_message_is_listed() {
             (gap.place.offset, gap.place.length),
             (from as u64, (to - from) as u64)
         );
-        let inside = table.rows(readout::filter_at(intact[4]));
+        let inside = table.rows(filter_at(intact[4]));
         assert_eq!(inside, std::slice::from_ref(gap));
         assert_eq!(
-            table.rows(readout::filter_in((0, intact[9]), RowCategory::Wrong)),
+            table.rows(filter_in((0, intact[9]), RowCategory::Wrong)),
             inside
         );
     }
@@ -102,14 +116,14 @@ fn an_offset_or_a_range_finds_the_rows_that_a_full_scan_has_there() {
         let all = offsets(&table.rows(Filter::default()));
         assert!(all.len() > 20);
         for offset in all.iter().step_by(7) {
-            let found = offsets(&table.rows(readout::filter_at(offset + 5)));
+            let found = offsets(&table.rows(filter_at(offset + 5)));
             assert_eq!(found.first(), Some(offset));
             assert!(found.iter().all(|other| other == offset));
         }
         let range = (all[all.len() / 4] + 1, all[all.len() - 3]);
         let inside = |offset: &&i64| (range.0..=range.1).contains(*offset);
         let counted = [RowCategory::Kept, RowCategory::Cut]
-            .map(|only| offsets(&table.rows(readout::filter_in(range, only))));
+            .map(|only| offsets(&table.rows(filter_in(range, only))));
         assert_eq!(
             counted.concat(),
             Vec::from_iter(all.iter().filter(inside).copied())

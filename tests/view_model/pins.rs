@@ -2,6 +2,8 @@
 //! `invariants` applies the rule to the stores in `incidents/`.
 
 use crate::advice::invariants::analyse;
+use crate::report::document::report_options;
+use crate::support::advice::bare_evidence;
 use crate::support::aged::{aged, index};
 use crate::support::incidents::{incident, site};
 use crate::support::scratch::{Scratch, list, stdout};
@@ -14,15 +16,14 @@ use storescope::broker::RecoveryOptions;
 use storescope::evidence::Evidence;
 use storescope::evidence::aliases::Aliases;
 use storescope::language::Language;
-use storescope::model::Outcome;
 use storescope::model::result::plan::Plan;
 use storescope::planner::assessment::AssessmentScope;
-use storescope::report::{PictureOptions, saved_picture};
+use storescope::report::{Format, ReportOptions, report};
 use storescope::view_model::Tone;
+use storescope::view_model::diagram::Diagram;
 use storescope::view_model::diagram::pin::Pins;
 use storescope::view_model::diagram::svg::{Element, text_width};
 use storescope::view_model::diagram::tracks::{self, TrackOptions};
-use storescope::view_model::diagram::{Diagram, DiagramInput};
 use storescope::view_model::results::groups::{ConsumerState, consumer_groups_under_plans};
 use storescope::view_model::summary::{Summary, summary};
 use storescope::{Analysis, input};
@@ -94,10 +95,11 @@ fn figures_in(svg: &str) -> Vec<&str> {
 }
 
 fn check_redaction(page: &Page<'_>, shown: &Summary, plans: &[Plan]) -> Result<(), String> {
-    let mut evidence = Evidence {
+    let named_evidence = Evidence {
         plans: Some(plans.to_vec()),
-        ..Evidence::from_outcome(page.outcome.clone())
+        ..bare_evidence(page.outcome.clone())
     };
+    let mut evidence = named_evidence.clone();
     evidence.redact(&mut Aliases::default());
     let redacted = summary(&evidence.outcome, evidence.plans.as_deref(), &[], ENGLISH);
     let costs = |it: &Summary| Vec::from_iter(it.causes.iter().map(|it| it.costs.clone()));
@@ -107,23 +109,12 @@ fn check_redaction(page: &Page<'_>, shown: &Summary, plans: &[Plan]) -> Result<(
         costs(shown),
         costs(&redacted)
     );
-    // The page gets the outcome as JSON.
-    let outcome: Outcome = serde_json::from_str(&page.outcome.to_json()).unwrap();
-    let input = DiagramInput {
-        outcome: &outcome,
-        ..page.input(ENGLISH)
-    };
-    let options = TrackOptions {
-        is_final: true,
-        ..TrackOptions::compact(&input, &page.last, 890.0)
-    };
     let [named, aliased] = [true, false].map(|with_names| {
-        let picture = PictureOptions {
+        let options = ReportOptions {
             with_names,
-            plans: Some(plans),
-            ..PictureOptions::default()
+            ..report_options(Format::Svg, ENGLISH)
         };
-        saved_picture(&input, &options, &picture)
+        report(named_evidence.clone(), &options)
     });
     for number in 1..=shown.pins.len() {
         let pin = format!("data-problem=\"{number}\"");

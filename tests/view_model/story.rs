@@ -2,6 +2,7 @@
 //! runs wherever `tracks` applies its rule, and here on the aged stores.
 
 use crate::advice::invariants::analyse;
+use crate::report::document::report_options;
 use crate::support::scratch::{Scratch, cases, stdout};
 use crate::view_model::tracks::{Page, elements, ensure, texts};
 use rayon::prelude::*;
@@ -10,43 +11,26 @@ use storescope::facts;
 use storescope::language::{Language, keys};
 use storescope::model::replay::rule::Phase;
 use storescope::model::{Fact, Finding, Severity};
-use storescope::report::timeline_svg;
-use storescope::view_model::costs::{CostChapter, cost_chapters};
-use storescope::view_model::diagram::tracks::{TrackOptions, axis};
+use storescope::report::{Format, ReportOptions, report};
+use storescope::view_model::diagram::tracks::axis;
 use storescope::view_model::layout::story::{Chapter, chapters, main_chapter};
-use storescope::view_model::problems::{FindingsByProblem, ProblemClass};
 use storescope::view_model::results::groups::{ConsumerState, consumer_groups_under_plans};
 use storescope::view_model::summary::summary;
 
-fn story(page: &Page<'_>) -> (Vec<Chapter>, Vec<CostChapter>) {
+fn story(page: &Page<'_>) -> Vec<Chapter> {
     let input = page.input(Language::English);
-    let plans = page.analysis.plans(&mut drop).ok();
-    let summary = summary(&page.outcome, plans, &[], Language::English);
-    let steps = chapters(
+    chapters(
         &page.outcome,
         &page.last,
         axis::most_affected_log(&input),
         0,
-    );
-    let costs = cost_chapters(&input, &steps, Some(&summary));
-    (steps, costs)
+    )
 }
 
-/// Checks that the chapters account for every lost message and for a failure, that the toolbar and
-/// the tracks count the same entries, and that the steps cite the method that runs.
+/// Checks that the toolbar and the tracks count the same entries, and that the steps cite the
+/// method that runs.
 pub fn check(page: &Page<'_>) -> Result<(), String> {
-    let (outcome, (_, costs)) = (&page.outcome, story(page));
-    let (told, lost) = (
-        costs.iter().map(|it| it.lost).sum::<u64>(),
-        page.user_messages(|_| true),
-    );
-    ensure!(told == lost, "the chapters explain {told} of {lost} losses");
-    let explains_failure = costs.iter().any(|chapter| chapter.opens_story);
-    ensure!(
-        !outcome.end.fails() || explains_failure,
-        "no chapter explains the failure"
-    );
-
+    let outcome = &page.outcome;
     if !outcome.broker.has_partitions() {
         let counted = [
             outcome.counts.queue_entries_rebuilt,
@@ -95,7 +79,7 @@ fn an_ordinary_crash_opens_on_the_checkpoint_and_draws_its_three_times() {
     let store = Scratch::unpack("advice/history/rocketmq-abandoned-group");
     let analysis = analyse(&store);
     let page = Page::open(&analysis);
-    let (steps, _) = story(&page);
+    let steps = story(&page);
     let opening = main_chapter(&steps).unwrap();
     let step = &page.outcome.trace.steps[opening.key_step as usize - 1];
     assert_eq!(step.phase, Phase::StartFile);
@@ -127,12 +111,10 @@ fn a_corrupt_checkpoint_is_named_and_the_verified_records_are_drawn() {
     let store = Scratch::unpack("incidents/kafka-three-nul-checkpoints");
     let analysis = analyse(&store);
     let page = Page::open(&analysis);
-    let (_, costs) = story(&page);
-    let cause = costs[0].detail.to_string();
-    assert!(
-        costs[0].opens_story && cause.contains("checkpoint"),
-        "{cause}"
-    );
+    let plans = analysis.plans(&mut drop).ok();
+    let summary = summary(&page.outcome, plans, &[], Language::English);
+    let cause = summary.causes[0].sentence.to_string();
+    assert!(cause.contains("checkpoint"), "{cause}");
     let (from, to) = axis::extent(&page.input(Language::English), "payments-1");
     assert_eq!(to - from, 1650);
 }
@@ -144,20 +126,16 @@ fn a_saved_picture_has_real_names_only_on_request() {
         ("incidents/kafka-torn-tails", "payments"),
     ] {
         let store = Scratch::unpack(name);
+        let evidence = analyse(&store).evidence(&mut drop).unwrap();
+        let [redacted, named] = [false, true].map(|with_names| {
+            let options = ReportOptions {
+                with_names,
+                ..report_options(Format::Svg, Language::English)
+            };
+            report(evidence.clone(), &options)
+        });
         let analysis = analyse(&store);
-        let page = Page::open(&analysis);
-        let input = page.input(Language::English);
-        let log = axis::most_affected_log(&input);
-        let (_, records) = page.draw(&input, log, None);
         let offsets = analysis.consumer_offsets(&mut drop).unwrap();
-        let options = TrackOptions {
-            is_final: true,
-            height: Some(520.0),
-            records: Some(&records),
-            groups: Some(offsets),
-            ..TrackOptions::compact(&input, &page.last, 890.0)
-        };
-        let [redacted, named] = [false, true].map(|names| timeline_svg(&input, &options, names));
         assert!(
             named.contains(topic) && redacted.contains("topic-"),
             "{name}"
@@ -166,63 +144,10 @@ fn a_saved_picture_has_real_names_only_on_request() {
         for secret in groups.chain([topic, "clicks"]) {
             assert!(!redacted.contains(secret), "{name}: {secret}");
         }
-        // The number of boxes in the close-up depends on the width of their labels.
-        let shapes = |svg: &str| {
-            let (tracks, _) = svg.split_once("class=\"close-up\"").unwrap();
-            tracks.matches("data-paint").count()
-        };
+        let shapes = |svg: &str| svg.matches("data-paint").count();
         assert_eq!(shapes(&redacted), shapes(&named), "{name}");
         assert!(redacted.contains(Language::English.text(keys::LEGEND_VERIFIED)));
     }
-}
-
-#[test]
-fn the_list_of_problems_has_every_finding_of_the_check_once() {
-    let store = Scratch::unpack("advice/all_clear/rocketmq-several-damages");
-    let analysis = analyse(&store);
-    let page = Page::open(&analysis);
-    let (damage, plans) = (
-        analysis.damage(&mut drop).unwrap(),
-        analysis.plans(&mut drop).unwrap(),
-    );
-    let input = page.input(Language::English);
-    let summary =
-        storescope::view_model::summary::summary(input.outcome, Some(plans), &[], input.language);
-    let list = FindingsByProblem::new(Some(&summary), Some(plans), &damage.findings, &input);
-    assert_eq!(list.of_causes.len(), summary.causes.len());
-    assert!(list.of_causes.iter().all(|kinds| !kinds.is_empty()));
-    let corrected = list
-        .others
-        .iter()
-        .filter(|it| it.class == ProblemClass::Corrected);
-    let titles: Vec<_> = corrected.map(|it| it.cause.title.to_string()).collect();
-    assert_eq!(titles, ["A queue lags behind the log"]);
-
-    let others = list
-        .others
-        .iter()
-        .flat_map(|it| [&it.cause].into_iter().chain(&it.consequences));
-    let kinds: Vec<_> = list.of_causes.iter().flatten().chain(others).collect();
-    let describe = |it: &storescope::model::Finding| (input.language.finding(it), it.place.clone());
-    let listed: Vec<_> = kinds
-        .iter()
-        .flat_map(|kind| &kind.listed)
-        .map(describe)
-        .collect();
-    for finding in damage
-        .findings
-        .iter()
-        .filter(|it| it.id != "not-listed")
-        .map(describe)
-    {
-        assert_eq!(
-            listed.iter().filter(|it| **it == finding).count(),
-            1,
-            "{finding:?}"
-        );
-    }
-    let counted: u64 = kinds.iter().map(|kind| kind.count).sum();
-    assert_eq!(counted - listed.len() as u64, 250);
 }
 
 #[test]

@@ -4,25 +4,20 @@
 use crate::support::kafka::KafkaCase;
 use crate::support::sampling::sample;
 use crate::support::{self, kafka, parallel_map};
-use storescope::analysis::assess_and_record_advice;
 use storescope::broker::RecoveryOptions;
 use storescope::language::{Language, Sentence};
 use storescope::model::Outcome;
 use storescope::model::result::advice::AdvisedAction;
 use storescope::model::result::plan::Plan;
-use storescope::planner::assessment::AssessmentScope;
 use storescope::store::Store;
 use storescope::view_model::Tone;
 use storescope::view_model::summary::{Summary, summary};
 
 /// Returns the outcome and the plans as the page receives them.
 fn assessed(store: &Store, asked: &RecoveryOptions) -> (Outcome, Vec<Plan>) {
-    let mut started = support::recover(store, asked);
-    let scope = AssessmentScope::default();
-    let plans =
-        assess_and_record_advice(store, &mut started, asked, scope, &mut drop, &mut drop).unwrap();
+    let (outcome, plans) = support::advice::assessed(store, asked);
     let plans = serde_json::from_str(&serde_json::to_string(&plans).unwrap());
-    (started.outcome, plans.unwrap())
+    (outcome, plans.unwrap())
 }
 
 fn top(summary: &Summary) -> Vec<&Sentence> {

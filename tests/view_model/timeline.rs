@@ -1,22 +1,19 @@
-//! The timeline of a store of the default size: its list of steps is short, its phases are few, and
-//! its playback shows the work.
+//! The timeline of a store of the default size: its playback shows the work.
 
 use crate::support::incidents::incident;
 use crate::support::scratch::list;
 use std::collections::BTreeSet;
 use storescope::broker::RecoveryOptions;
-use storescope::language::Language;
 use storescope::model::Outcome;
-use storescope::model::replay::rule::Phase;
 use storescope::planner::assessment::AssessmentScope;
-use storescope::view_model::common::steps::{self, StepRow};
+use storescope::view_model::common::steps::StepRow;
 use storescope::view_model::layout::animation::{self, Frame};
 use storescope::view_model::layout::replay::ReplayCache;
-use storescope::view_model::layout::{partition_steps, story};
+use storescope::view_model::layout::story;
 use storescope::view_model::results::overview::Overview;
 use storescope::{Analysis, input};
 
-fn recover(name: &str) -> (Outcome, Overview, Vec<StepRow>) {
+fn recover(name: &str) -> (Outcome, Overview) {
     let store = incident(name);
     let opened = input::open(list(&store.store));
     let analysis = Analysis::new(
@@ -26,8 +23,7 @@ fn recover(name: &str) -> (Outcome, Overview, Vec<StepRow>) {
     );
     let outcome = analysis.startup(&mut drop).unwrap().outcome.clone();
     let overview = Overview::new(&outcome);
-    let rows = steps::rows(&outcome.trace, &overview.runs, &BTreeSet::new());
-    (outcome, overview, rows)
+    (outcome, overview)
 }
 
 fn play(outcome: &Outcome, rows: &[StepRow]) -> Vec<Frame> {
@@ -43,40 +39,9 @@ fn play(outcome: &Outcome, rows: &[StepRow]) -> Vec<Frame> {
 }
 
 #[test]
-fn kafka_folds_the_intact_partitions_and_keeps_the_steps_of_the_damaged_one() {
-    let (outcome, overview, rows) = recover("kafka-page-zeroed");
-    assert!(
-        outcome.trace.steps.len() > 600 && rows.len() < 30,
-        "{rows:?}"
-    );
-    let (first, last) = outcome.partitions[0].steps.unwrap();
-    assert!((first..=last).all(|number| rows.contains(&StepRow::Step { number })));
-    let labels = overview
-        .runs
-        .iter()
-        .map(|group| partition_steps::group_sentence(&outcome, group, Language::English));
-    let labels: Vec<String> = labels
-        .map(|label| label.to_string().replace('\u{a0}', " "))
-        .collect();
-    for what in ["100 internal partitions", "4 partitions"] {
-        assert!(
-            labels.iter().any(|label| label.contains(what)),
-            "{labels:?}"
-        );
-    }
-    let phases: Vec<Phase> = overview
-        .phases
-        .iter()
-        .map(|section| section.phase)
-        .collect();
-    use Phase::{Check, Load, Shutdown, Truncate};
-    assert_eq!(phases, [Check, Load, Check, Truncate, Check, Shutdown]);
-}
-
-#[test]
 fn playback_spends_most_of_its_time_on_bars_that_grow() {
     for name in ["rocketmq-5.3.3-page-zeroed", "kafka-page-zeroed"] {
-        let (outcome, overview, _) = recover(name);
+        let (outcome, overview) = recover(name);
         let last = outcome.map.at(&outcome.trace, u32::MAX);
         let chapters = story::chapters(&outcome, &last, "orders-1", overview.basis.deciding);
         let rows = story::stops(&chapters, &BTreeSet::new());

@@ -17,9 +17,10 @@ use storescope::store::{Store, StorePath};
 use storescope::view_model::browse::message_filter;
 use storescope::view_model::common::broker_terms::is_internal_topic;
 use storescope::view_model::diagram::data::DiagramData;
+use storescope::view_model::diagram::pin::Pins;
 use storescope::view_model::diagram::svg::Element;
 use storescope::view_model::diagram::tracks::{self, TrackOptions, Tracks, axis, readout};
-use storescope::view_model::diagram::{Diagram, DiagramInput, draw_result};
+use storescope::view_model::diagram::{Diagram, DiagramInput};
 use storescope::view_model::layout::story::chapters;
 use storescope::view_model::layout::timeline::TimelineLayout;
 
@@ -319,6 +320,14 @@ pub fn texts(diagram: &Diagram) -> Vec<String> {
     texts.filter(|text| !text.is_empty()).collect()
 }
 
+pub fn draw_result(input: &DiagramInput<'_>, width: f64) -> Diagram {
+    let options = TrackOptions {
+        is_final: true,
+        ..TrackOptions::compact(input, input.last, width)
+    };
+    tracks::draw_summary(input, &options, Pins::default()).diagram
+}
+
 /// Checks the most affected log: all of it, at its first damaged ranges, and at its end.
 pub fn diagrams_agree(analysis: &Analysis) -> Result<bool, String> {
     let page = Page::open(analysis);
@@ -328,7 +337,7 @@ pub fn diagrams_agree(analysis: &Analysis) -> Result<bool, String> {
     let landmarks = Vec::from_iter(damage.chain(axis::log_end(&english, log)));
     for input in Language::ALL.map(|language| page.input(language)) {
         page.check_story(log, input.language)?;
-        page.check_labels(&draw_result(&input, Default::default(), WIDTH))?;
+        page.check_labels(&draw_result(&input, WIDTH))?;
         page.check_labels(&page.draw(&input, log, None).0.diagram)?;
         for offset in &landmarks {
             let window = axis::window_of_messages(&input, log, *offset);
@@ -367,7 +376,7 @@ fn two_holes_are_drawn_as_two_holes_with_intact_messages_between_them() {
     };
     assert!(page.exported(&between, true) > 50);
     for diagram in [
-        draw_result(&input, Default::default(), WIDTH),
+        draw_result(&input, WIDTH),
         page.draw(&input, "", None).0.diagram,
     ] {
         let texts = texts(&diagram).join("\n");
@@ -386,7 +395,7 @@ fn absent_queues_are_drawn_as_unknown() {
     let page = Page::open(&analysis);
     let input = page.input(Language::English);
     for diagram in [
-        draw_result(&input, Default::default(), WIDTH),
+        draw_result(&input, WIDTH),
         page.draw(&input, "", None).0.diagram,
     ] {
         assert!(texts(&diagram).contains(&"1 of 48 queues".to_owned()));

@@ -3,6 +3,7 @@
 
 use crate::input::bad_input::{outcome, recover_modified};
 use crate::support::advice::advised;
+use crate::support::advice::outcome_lines;
 use crate::support::case::StoreFiles;
 use crate::support::kafka::KafkaCase;
 use crate::support::texts::{shows, shows_with};
@@ -14,21 +15,24 @@ use storescope::contents::rows::{PullRequest, RecoveredLogState};
 use storescope::facts;
 use storescope::input;
 use storescope::language::Language;
+use storescope::model::Severity;
 use storescope::model::replay::trace::StoreSnapshotPoint;
 use storescope::model::result::outcome::{EndKind, Fate};
 use storescope::model::{Finding, Outcome};
 use storescope::operations;
 use storescope::store::{Store, StorePath};
+use storescope::view_model::advice;
 use storescope::view_model::browse::partitions;
 use storescope::view_model::common::steps;
-use storescope::view_model::results::verdict;
 use storescope::view_model::{Tone, text};
 
 /// Returns the verdict's headline and next step as plain text.
 fn headline_and_next_step(outcome: &Outcome, language: Language) -> (String, String) {
-    let last = outcome.map.at(&outcome.trace, u32::MAX);
-    let verdict = verdict::verdict(outcome, &last, language);
-    (verdict.headline.to_string(), verdict.next.to_string())
+    let headline = text::verdict_lines(outcome, language).remove(0);
+    (
+        headline,
+        advice::sentence(outcome, None, language).to_string(),
+    )
 }
 
 /// The commit log was left out of the copy, so recovery would delete every queue.
@@ -52,7 +56,7 @@ fn a_missing_log_costs_the_queues_and_must_be_restored_first() {
         ),
         "{next}"
     );
-    let whole = text::outcome_lines(&outcome, Language::English).join("\n");
+    let whole = outcome_lines(&outcome, Language::English).join("\n");
     for key in [
         "verdict.queue-cut",
         "run.logic.unit-ahead",
@@ -99,7 +103,7 @@ fn a_time_of_zero_is_none_and_not_1970() {
         (Language::English, "no flush of the commit log"),
         (Language::Chinese, "没有刷盘记录"),
     ] {
-        let whole = text::outcome_lines(&outcome, language).join("\n");
+        let whole = outcome_lines(&outcome, language).join("\n");
         assert!(!whole.contains("1970"), "{whole}");
         let mut steps = outcome.trace.steps.iter();
         let read = steps.find(|step| step.rule == "load.checkpoint-read");
@@ -189,7 +193,11 @@ fn a_missing_index_that_recovery_rebuilds_affects_no_consumer() {
     assert_eq!(
         (
             checked.problem_count(),
-            checked.startup_affecting_problem_count()
+            checked
+                .findings
+                .iter()
+                .filter(|it| it.severity < Severity::Info && it.decisive)
+                .count()
         ),
         (1, 1)
     );
@@ -338,10 +346,8 @@ fn a_known_broker_bug_is_cited_only_for_affected_versions() {
     let names_it = |release: &str| {
         let case = case_of(release, "rmq-25-config-nul-both");
         let outcome = outcome(store_of(case.store()), &recovery_options(&case));
-        let last = outcome.map.at(&outcome.trace, u32::MAX);
-        let verdict = verdict::verdict(&outcome, &last, Language::English);
-        let mut because = verdict.because.iter().map(ToString::to_string);
-        because.any(|why| why.contains("apache/rocketmq#9705"))
+        let lines = text::verdict_lines(&outcome, Language::English);
+        lines.iter().any(|why| why.contains("apache/rocketmq#9705"))
     };
     assert!(names_it("4.9.3") && names_it("5.3.3"));
     assert!(!names_it("5.5.1"));

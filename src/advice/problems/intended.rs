@@ -25,7 +25,6 @@ pub(super) fn is_intended<'e>(finding: &Finding, edits: impl Iterator<Item = &'e
 }
 
 /// Removes from the analysis of a repaired store the problems that only describe its `edits`.
-#[doc(hidden)]
 pub fn omit_intended_effects(edits: &[Edit], outcome: &mut Outcome, plans: &mut [Plan]) {
     let is_fault = |finding: &Finding| !is_intended(finding, edits.iter());
     outcome.findings.retain(is_fault);

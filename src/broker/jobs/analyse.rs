@@ -12,7 +12,6 @@ use crate::store::{ReadError, Store, StorePath};
 
 /// What a search for lost messages finds, apart from the messages.
 #[derive(Clone, Copy, Debug, Default)]
-#[doc(hidden)]
 #[non_exhaustive]
 pub struct LossSearch {
     /// The number of locations at which a consumer's decoder fails or resumes at the wrong byte.
@@ -54,7 +53,6 @@ pub trait StoreAnalyzer: StoreDetector {
     }
 
     /// Like [`Self::for_each_lost_message`], but also counts the messages that cannot be listed.
-    #[doc(hidden)]
     fn list_lost_messages(
         &self,
         original: &Store,

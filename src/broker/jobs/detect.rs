@@ -117,7 +117,6 @@ pub trait StoreDetector {
     }
 
     /// Returns the version that the name of the broker's own jar shows, such as `kafka-4.1.1`.
-    #[doc(hidden)]
     fn version_of_jar(&self, _name: &str) -> Option<String> {
         None
     }
@@ -125,7 +124,6 @@ pub trait StoreDetector {
     /// Returns the directories that a broker with these settings opens, and then those in which a
     /// wrong setting may leave its log. `home` is that of the user who runs it. Unless the options
     /// name the version, the `top` level of the first directory suggests it.
-    #[doc(hidden)]
     fn directories_on_host(
         &self,
         _options: &RecoveryOptions,
@@ -137,7 +135,6 @@ pub trait StoreDetector {
 
     /// Returns the paths of those [`Self::directories_on_host`] that the broker opens. Released
     /// programs call this.
-    #[doc(hidden)]
     fn directories_in_settings(&self, options: &RecoveryOptions, home: &str) -> Vec<String> {
         let all = self.directories_on_host(options, home, &Store::new(""));
         let opened = all.into_iter().filter(HostDirectory::is_opened);
@@ -145,37 +142,31 @@ pub trait StoreDetector {
     }
 
     /// Returns log files on the host that belong to `store`, but that the broker will not open.
-    #[doc(hidden)]
     fn misplaced_log<'s>(&self, _store: &'s Store) -> Option<MisplacedLog<'s>> {
         None
     }
 
     /// Reports the directories on the host in which the broker will begin a new log.
-    #[doc(hidden)]
     fn empty_directories(&self, _store: &Store, _options: &RecoveryOptions) -> Vec<Finding> {
         Vec::new()
     }
 
     /// Returns where the broker writes its own logs.
-    #[doc(hidden)]
     fn logging(&self) -> Logging {
         Logging::default()
     }
 
     /// Returns the time of a file that only a broker with a loaded store writes.
-    #[doc(hidden)]
     fn last_run_ms(&self, _store: &Store) -> Option<i64> {
         None
     }
 
     /// Returns true if the last startup in `log` is not that of the node of `store`.
-    #[doc(hidden)]
     fn is_log_of_other_node(&self, _log: &str, _store: &Store, _options: &RecoveryOptions) -> bool {
         false
     }
 
     /// Returns how the node of `store` is known to the others.
-    #[doc(hidden)]
     fn node_names(&self, _store: &Store, _options: &RecoveryOptions) -> identity::NodeNames {
         identity::NodeNames::default()
     }

@@ -11,7 +11,6 @@ use std::collections::BTreeSet;
 
 /// Whether a repair may delete or overwrite the bytes of a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Expendable {
     /// The file is derived from the log, or the simulated startup counts what the repair loses.
     Yes,
@@ -48,7 +47,6 @@ impl MessageTally {
 pub trait RepairProposer: StoreDetector {
     /// Returns the finding that the release cannot read intact data in the files that the startup
     /// of a large log has left out. A repair would take that data for damage, and destroy it.
-    #[doc(hidden)]
     fn newer_format_in_old_files(
         &self,
         _store: &Store,
@@ -90,13 +88,11 @@ pub trait RepairProposer: StoreDetector {
     }
 
     /// Says whether `repair` may delete or overwrite the bytes of the file at `path`.
-    #[doc(hidden)]
     fn is_expendable(&self, _path: &StorePath, _repair: &Repair) -> Expendable {
         Expendable::Yes
     }
 
     /// Counts the intact messages that end after the position `from` of a file of any name.
-    #[doc(hidden)]
     fn count_intact_messages(
         &self,
         _file: &dyn ReadAt,
@@ -108,7 +104,6 @@ pub trait RepairProposer: StoreDetector {
 
     /// Reports what `repair` would delete, if only this broker can tell that it is irreplaceable or
     /// how to keep it.
-    #[doc(hidden)]
     fn objection_to(
         &self,
         _store: &Store,

@@ -289,9 +289,6 @@ impl LossTable {
     }
 }
 
-#[doc(hidden)]
-pub use crate::compat::contents::loss_table::*;
-
 #[cfg(test)]
 mod tests {
     use super::super::filter::TextPattern;

@@ -44,6 +44,3 @@ impl Explanation {
         }
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::contents::rows::*;

@@ -781,6 +781,3 @@ fn deletions_to_force_recovery(trace: &Trace) -> Vec<Vec<StorePath>> {
     }
     vec![vec![flag.clone()], vec![flag, points]]
 }
-
-#[doc(hidden)]
-pub use crate::compat::kafka::analysis::*;

@@ -494,6 +494,3 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
         })
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::kafka::consumer_offsets::*;

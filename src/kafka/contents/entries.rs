@@ -482,9 +482,6 @@ impl SegmentBatchLookup<'_> {
     }
 }
 
-#[doc(hidden)]
-pub use crate::compat::kafka::contents_entries::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

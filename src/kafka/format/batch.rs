@@ -319,9 +319,6 @@ pub fn attributes_text(attributes: i16) -> String {
     words.join(", ")
 }
 
-#[doc(hidden)]
-pub use crate::compat::kafka::format_batch::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -281,9 +281,6 @@ fn encode_uuid(bytes: [u8; 16]) -> String {
         .collect()
 }
 
-#[doc(hidden)]
-pub use crate::compat::kafka::format_checkpoint::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -666,9 +666,6 @@ fn is_zstd_frame_prefix(bytes: &[u8]) -> bool {
     skipped || ZSTD_MAGIC.starts_with(bytes)
 }
 
-#[doc(hidden)]
-pub use crate::compat::kafka::format_compression::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

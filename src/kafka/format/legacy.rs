@@ -620,6 +620,3 @@ pub fn read_fields(cursor: &mut Cursor<'_>, fields: &mut impl Fields) -> Result<
     }
     Ok(())
 }
-
-#[doc(hidden)]
-pub use crate::compat::kafka::format_legacy::*;

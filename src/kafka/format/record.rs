@@ -481,6 +481,3 @@ pub fn end_marker(record: &Record) -> Result<EndMarker, RecordError> {
 pub fn size_of(bytes: Option<&Vec<u8>>) -> Option<u64> {
     bytes.map(|bytes| num::u64_of(bytes.len()))
 }
-
-#[doc(hidden)]
-pub use crate::compat::kafka::format_record::*;

@@ -343,6 +343,3 @@ fn append_flattened_rows(path: String, node: &SchemaValue, to: &mut Vec<(String,
     };
     to.push((path, value));
 }
-
-#[doc(hidden)]
-pub use crate::compat::kafka::format_schema::*;

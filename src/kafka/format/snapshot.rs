@@ -129,9 +129,6 @@ pub fn write(entries: &[SnapshotEntry]) -> Vec<u8> {
     bytes
 }
 
-#[doc(hidden)]
-pub use crate::compat::kafka::format_snapshot::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

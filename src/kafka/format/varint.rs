@@ -80,9 +80,6 @@ fn read_unsigned_bytewise(bytes: &[u8], max_len: usize) -> Result<(u64, usize), 
     })
 }
 
-#[doc(hidden)]
-pub use crate::compat::kafka::format_varint::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

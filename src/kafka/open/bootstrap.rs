@@ -174,6 +174,3 @@ pub fn finding(store: &Store, release: &Release) -> Option<Finding> {
     };
     Some(startup_refusal_finding(id, &path, facts))
 }
-
-#[doc(hidden)]
-pub use crate::compat::kafka::open_bootstrap::*;

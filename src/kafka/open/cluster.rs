@@ -171,6 +171,3 @@ pub fn read_property(store: &Store, path: &StorePath, name: &str) -> Option<Stri
     let found = values.rfind(|(key, _)| key.trim() == name);
     found.map(|(_, value)| value.trim().to_owned())
 }
-
-#[doc(hidden)]
-pub use crate::compat::kafka::open_cluster::*;

@@ -233,6 +233,3 @@ fn last_segments(store: &Store) -> impl Iterator<Item = (&StorePath, &Rc<dyn Rea
         }
     })
 }
-
-#[doc(hidden)]
-pub use crate::compat::kafka::open_detect_version::*;

@@ -337,9 +337,6 @@ fn parse_uuid(text: &str) -> Result<u128, &'static str> {
     bytes.map(u128::from_be_bytes).ok_or("directory.id")
 }
 
-#[doc(hidden)]
-pub use crate::compat::kafka::open_ids::*;
-
 fn is_in_utf16(store: &Store, path: &StorePath) -> bool {
     let bytes = store.get(path).map(|file| read_small_file(&**file));
     matches!(bytes, Some(Ok(bytes)) if is_utf16(&bytes))

@@ -29,6 +29,3 @@ pub(crate) fn missing_hidden_files_finding(input: &Store, folder: &StorePath) ->
     (is_missing && input.host.is_none())
         .then(|| Finding::new(ids::K_HIDDEN_FILES_MISSING, Severity::Info, None, facts! {}))
 }
-
-#[doc(hidden)]
-pub use crate::compat::kafka::open_missing_files::*;

@@ -112,6 +112,3 @@ pub fn as_log_dir(store: &Store) -> Store {
     }
     directory
 }
-
-#[doc(hidden)]
-pub use crate::compat::kafka::open::*;

@@ -235,6 +235,3 @@ fn advance_recovery_point(
     points.push((message.topic.clone(), message.queue, end));
     Ok(Edit::create(path, checkpoint::write_offsets(points)))
 }
-
-#[doc(hidden)]
-pub use crate::compat::kafka::writing_append::*;

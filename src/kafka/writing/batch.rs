@@ -103,6 +103,3 @@ fn put_length_prefixed_bytes(into: &mut Vec<u8>, bytes: Option<&[u8]>) -> Option
     into.extend_from_slice(bytes.unwrap_or_default());
     Some(())
 }
-
-#[doc(hidden)]
-pub use crate::compat::kafka::writing_batch::*;

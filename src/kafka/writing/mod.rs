@@ -3,6 +3,3 @@
 pub mod append;
 pub mod batch;
 pub mod power;
-
-#[doc(hidden)]
-pub use crate::compat::kafka::writing::*;

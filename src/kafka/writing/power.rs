@@ -93,6 +93,3 @@ fn recovery_point(store: &Store, folder: &StorePath) -> Result<i64, ReadError> {
         points.find(|(topic, partition, _)| format!("{topic}-{partition}") == folder.as_str());
     Ok(own.map_or(0, |(_, _, offset)| offset))
 }
-
-#[doc(hidden)]
-pub use crate::compat::kafka::writing_power::*;

@@ -107,7 +107,6 @@ fn add_to(count: &mut u64, amount: u64) {
 
 /// What a broker knows about one startup that decides which of its losses are gone for good.
 #[derive(Debug, Default)]
-#[doc(hidden)]
 pub struct DestructionRules {
     /// This node's role for each log. The commit log has an empty name.
     pub(crate) roles: SortedMap<StorePath, ReplicationRole>,
@@ -130,7 +129,6 @@ pub struct DestructionRules {
 
 /// Intact records that the broker deletes or hides, and that have no row among the losses.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct Deletion {
     pub(crate) cause: Finding,
     pub(crate) log: StorePath,

@@ -173,7 +173,6 @@ impl Outcome {
     }
 
     /// Returns the name of the jar from which the simulated version was read, if it was.
-    #[doc(hidden)]
     pub fn installed_jar(&self) -> Option<&str> {
         let mut findings = self.findings.iter();
         let finding = findings.find(|it| it.id == crate::model::ids::RELEASE_INSTALLED)?;

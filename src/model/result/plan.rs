@@ -28,7 +28,6 @@ pub struct Repair {
     /// The number of damaged messages that the repair restores.
     pub restores: u64,
     /// What the repair affects besides the files that it edits. Only the search for plans has it.
-    #[doc(hidden)]
     #[serde(skip)]
     pub further_scopes: Vec<Scope>,
 }
@@ -253,7 +252,6 @@ pub(crate) const FROM_BACKUP: &str = ids::REPAIR_RESTORE_BACKUP;
 impl Plan {
     /// Returns the best of `plans` that needs no files from elsewhere. The steps for someone
     /// without a backup or a replica apply it.
-    #[doc(hidden)]
     pub fn best_local(plans: &[Self]) -> Option<&Self> {
         plans.get(Self::best_local_index(plans)?)
     }
@@ -273,7 +271,6 @@ impl Plan {
     }
 
     /// Returns the size of the log files that the search for `plans` has not read.
-    #[doc(hidden)]
     pub fn unread_bytes(plans: &[Self]) -> u64 {
         Self::unrepaired(plans).map_or(0, |plan| plan.expect.unexamined_bytes)
     }
@@ -294,7 +291,6 @@ impl Plan {
 
     /// Returns the lost user messages, without those that the broker had passed before. Damage
     /// hides some of those, so a repaired store can show more than its plan did.
-    #[doc(hidden)]
     pub fn user_lost_apart_from_passed(&self) -> Option<u64> {
         let problems = self.problems.iter().flatten();
         let passed =
@@ -305,7 +301,6 @@ impl Plan {
 
     /// Returns true if a reader stops under this plan: a consumer, the timer, a delay level or the
     /// check of transactions.
-    #[doc(hidden)]
     pub fn stops_reader(&self) -> bool {
         self.stalls
             || [Harm::BlockedConsumers, Harm::StuckTransactions]
@@ -366,7 +361,6 @@ impl Plan {
     }
 
     /// Returns the note that the plan deletes consumed messages to free a disk, if it does.
-    #[doc(hidden)]
     pub fn space_release(&self) -> Option<&Finding> {
         self.notes
             .iter()
@@ -450,7 +444,6 @@ impl ExpectedPlanResult {
 
 /// What a list of losses has, and what it lacks.
 #[derive(Clone, Copy, Debug, Default)]
-#[doc(hidden)]
 #[non_exhaustive]
 pub struct LossTotals {
     /// It is `None` if the broker does not start.

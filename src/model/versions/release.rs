@@ -44,18 +44,6 @@ pub trait ReleaseRuleSet: Copy + PartialEq + 'static {
     fn version_number(self) -> VersionNumber {
         first_version_in_line(self.name())
     }
-
-    /// The released name of [`Self::all_tested_versions`].
-    #[doc(hidden)]
-    fn all_proved() -> Vec<&'static str> {
-        Self::all_tested_versions()
-    }
-
-    /// The released name of [`Self::version_number`].
-    #[doc(hidden)]
-    fn number(self) -> VersionNumber {
-        self.version_number()
-    }
 }
 
 /// The broker versions that share one simulated recovery behaviour.

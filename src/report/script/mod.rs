@@ -519,6 +519,3 @@ pub fn properties_escapes(value: &str) -> String {
 fn octal_escapes(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("\\{byte:03o}")).collect()
 }
-
-#[doc(hidden)]
-pub use crate::compat::report::script::*;

@@ -448,6 +448,3 @@ impl StartupContext<'_> {
         started
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::analysis::*;

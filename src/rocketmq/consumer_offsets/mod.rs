@@ -464,6 +464,3 @@ fn consumer_progress_row(
         next: resume::resume_point(running, release, topic, queue_id, committed_offset)?,
     })
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::consumer_offsets::*;

@@ -101,6 +101,3 @@ pub fn parse_committed_offsets(json: &Value) -> CommittedOffsets {
     }
     offsets
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::consumer_offsets_tables::*;

@@ -418,6 +418,3 @@ pub(crate) fn index_key_hash(topic: &str, key: &str) -> (String, i64) {
     let hash = i64::from(index_file::key_hash(java::hash(&hashed)));
     (hashed, hash)
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::contents_entries::*;

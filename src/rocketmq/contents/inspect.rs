@@ -511,9 +511,6 @@ pub fn settings_of(store: &Store, options: &crate::broker::RecoveryOptions) -> S
         .unwrap_or_default()
 }
 
-#[doc(hidden)]
-pub use crate::compat::rocketmq::contents_inspect::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -928,6 +928,3 @@ fn message_title(fields: &FieldTree) -> Option<String> {
         _ => topic.clone(),
     })
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::contents_messages::*;

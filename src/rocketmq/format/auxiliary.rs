@@ -102,6 +102,3 @@ fn is_rocksdb_file(name: &str) -> bool {
 pub(crate) fn is_dledger_data(path: &StorePath) -> bool {
     path.as_str().starts_with("dledger-") && path.as_str().split('/').nth(1) == Some(dledger::DATA)
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::format_auxiliary::*;

@@ -57,6 +57,3 @@ pub fn parse_batch_queue_entry(
         batch_size,
     })
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::format_batch_queue::*;

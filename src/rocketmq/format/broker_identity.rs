@@ -36,9 +36,6 @@ pub fn parse_identity(bytes: &[u8], is_temporary: bool) -> Option<BrokerIdentity
     })
 }
 
-#[doc(hidden)]
-pub use crate::compat::rocketmq::format_broker_identity::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -90,9 +90,6 @@ impl Checkpoint {
     }
 }
 
-#[doc(hidden)]
-pub use crate::compat::rocketmq::format_checkpoint::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -81,6 +81,3 @@ pub fn parse_queue_entry(
         tags_code,
     })
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::format_consume_queue::*;

@@ -129,6 +129,3 @@ pub fn parse_entry_header(
         body_size,
     })
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::format_dledger::*;

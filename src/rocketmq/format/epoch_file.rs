@@ -77,9 +77,6 @@ fn lines_with_offsets(text: &str) -> impl Iterator<Item = (u64, &str)> {
     })
 }
 
-#[doc(hidden)]
-pub use crate::compat::rocketmq::format_epoch_file::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

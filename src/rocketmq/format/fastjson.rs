@@ -283,9 +283,6 @@ fn integer_part(word: &str) -> Option<i64> {
     digits.parse().ok().filter(|_| is_number)
 }
 
-#[doc(hidden)]
-pub use crate::compat::rocketmq::format_fastjson::*;
-
 #[cfg(test)]
 mod tests {
     use super::{int, long, parse, salvage};

@@ -170,6 +170,3 @@ impl IndexEntry {
 pub fn key_hash(java_hash: i32) -> i32 {
     java_hash.checked_abs().unwrap_or(0)
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::format_index_file::*;

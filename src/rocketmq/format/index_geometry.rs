@@ -112,6 +112,3 @@ fn entry_fits(file: &[u8], slots: u64, number: i64, index_count: i64) -> bool {
     previous.is_some_and(|previous| (0..number).contains(&previous))
         && newest_in_slot.is_some_and(|newest| (number..index_count).contains(&newest))
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::format_index_geometry::*;

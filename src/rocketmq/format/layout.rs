@@ -350,9 +350,6 @@ fn first_dledger_entry(store: &Store, path: &StorePath) -> Option<dledger::Entry
     dledger::parse_entry_header(&mut Cursor::whole(bytes), &mut ()).ok()
 }
 
-#[doc(hidden)]
-pub use crate::compat::rocketmq::format_layout::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -613,9 +613,6 @@ pub(crate) fn label(topic: &str, queue_id: i64, queue_offset: i64) -> String {
     format!("{topic}/{queue_id} #{queue_offset}")
 }
 
-#[doc(hidden)]
-pub use crate::compat::rocketmq::format_message::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -19,6 +19,3 @@ pub mod queue_ext;
 pub mod rocksdb_queue;
 pub mod timer;
 pub(crate) mod topics;
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::format::*;

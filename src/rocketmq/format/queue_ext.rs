@@ -111,9 +111,6 @@ pub fn parse_extension_entry(
     })
 }
 
-#[doc(hidden)]
-pub use crate::compat::rocketmq::format_queue_ext::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

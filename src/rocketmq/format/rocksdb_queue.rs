@@ -115,9 +115,6 @@ pub fn parse_offset_record(key: &[u8], value: &[u8]) -> Option<OffsetRecord> {
     })
 }
 
-#[doc(hidden)]
-pub use crate::compat::rocketmq::format_rocksdb_queue::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

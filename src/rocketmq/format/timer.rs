@@ -146,6 +146,3 @@ pub fn parse_checkpoint(
         master_timer_queue_offset: read_long(cursor, fields, "masterTimerQueueOffset")?,
     })
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::format_timer::*;

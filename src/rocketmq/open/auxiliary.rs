@@ -304,6 +304,3 @@ fn scan_records(
     }
     Ok(())
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::open_auxiliary::*;

@@ -16,6 +16,3 @@ pub fn import_client_offsets(input: &Store, store: &mut Store) {
         }
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::open_client_offsets::*;

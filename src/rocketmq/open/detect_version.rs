@@ -181,6 +181,3 @@ fn add_index_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<(),
     }
     Ok(())
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::open_detect_version::*;

@@ -365,6 +365,3 @@ fn folder_finding(
         facts! { path = inside.as_ref().unwrap_or(&folder.path), files = folder.names.len() },
     )
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::open_log_roots::*;

@@ -291,6 +291,3 @@ fn queue_of_message(
     };
     Ok(Some((queue, head.queue_offset)))
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::open_loose_files::*;

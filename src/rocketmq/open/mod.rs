@@ -39,6 +39,3 @@ pub(crate) mod preflight;
 mod raw_message;
 pub(crate) mod replication;
 pub(crate) mod shared_log_folder;
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::open::*;

@@ -178,6 +178,3 @@ pub(crate) fn absent_config_finding(store: &Store) -> Option<Finding> {
 pub(crate) fn is_config_lost(store: &Store, options: &RecoveryOptions) -> bool {
     options.has_no_backup && absent_config_finding(store).is_some()
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::open_parts::*;

@@ -786,9 +786,6 @@ pub fn index_size(slots: i32, entries: i32) -> Option<u64> {
     index_file::HEADER.checked_add(slots)?.checked_add(entries)
 }
 
-#[doc(hidden)]
-pub use crate::compat::rocketmq::options::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

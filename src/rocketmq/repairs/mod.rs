@@ -202,6 +202,3 @@ pub fn files_to_restore(
         .map(|start| dir.join(&layout::file_name(start)))
         .collect()
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::repairs::*;

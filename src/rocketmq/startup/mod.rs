@@ -527,6 +527,3 @@ pub(crate) fn log_location(broker: &StartupContext<'_>, offset: i64, length: i32
         None => Location::missing(&layout::log_dir(broker.store)),
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::startup::*;

@@ -270,6 +270,3 @@ fn record_timer_file_changes(files: &mut [FileFate], write_positions: &SortedMap
         }
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::timer::*;

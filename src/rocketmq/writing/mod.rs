@@ -4,6 +4,3 @@
 pub mod power_failure;
 pub mod record;
 pub mod simulate_writes;
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::writing::*;

@@ -124,6 +124,3 @@ fn first_entry_position_from_offset(file: &dyn ReadAt, from: i64) -> Result<u64,
     }
     Ok(low.saturating_mul(UNIT_U64).min(file.size()))
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::writing_power_failure::*;

@@ -67,6 +67,3 @@ pub fn encode_end_of_file_padding(left: i64) -> Vec<u8> {
 pub fn fits_in_file(record: &[u8], left: i64) -> bool {
     long_len(record.len()).saturating_add(MIN_BLANK_LEN) <= left
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::writing_record::*;

@@ -401,9 +401,6 @@ fn checkpoint_edit(
     Ok(Some(Edit::write(path, 0, bytes)))
 }
 
-#[doc(hidden)]
-pub use crate::compat::rocketmq::writing_simulate_writes::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

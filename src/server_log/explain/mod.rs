@@ -35,7 +35,6 @@ pub struct LogExplanation {
     /// The number of warnings that are not known. They are among the events too.
     pub unknown_warnings: u64,
     /// Always empty, because every file is read to its end.
-    #[doc(hidden)]
     pub partly_read: Vec<(String, u64)>,
     /// Each node of each log. A log's rotated files count as one log.
     #[serde(default)]
@@ -102,7 +101,6 @@ pub struct ExplainedLine {
     #[serde(default)]
     pub cure: Option<String>,
     /// Always `None`, because a line has one cure.
-    #[doc(hidden)]
     #[serde(default)]
     pub further_cure: Option<String>,
     /// True if the operating system or the JVM is the cause, and not the store's contents.

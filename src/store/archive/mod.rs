@@ -546,9 +546,6 @@ fn past_end_error(offset: u64, len: usize, size: u64) -> ReadError {
     ReadError::at(offset, len, format!("the file ends at {size}"))
 }
 
-#[doc(hidden)]
-pub use crate::compat::store::archive::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

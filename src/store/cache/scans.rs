@@ -9,8 +9,8 @@ use crate::collections::SortedMap;
 use crate::decode::num::usize_of;
 use crate::store::ReadAt;
 use crate::store::stripes::{
-    AddUpRecords, RecordScanner, RecordTotals, ScanBuffer, ScanTask, StripeResults,
-    StripeScanState, TotalsKind, VerifiedRecordRange,
+    AddUpRecords, RecordTotals, ScanBuffer, ScanTask, StripeResults, StripeScanState, TotalsKind,
+    VerifiedRecordRange,
 };
 use std::cell::{OnceCell, RefCell};
 use std::collections::HashMap;

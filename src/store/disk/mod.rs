@@ -27,7 +27,6 @@ static COMPLETED_REQUESTS: AtomicU64 = AtomicU64::new(0);
 
 /// Returns the number of reads and listed entries so far, in all threads. It tells a slow disk from
 /// one that hangs, and never affects a result.
-#[doc(hidden)]
 pub fn completed_requests() -> u64 {
     COMPLETED_REQUESTS.load(Ordering::Relaxed)
 }
@@ -602,9 +601,6 @@ fn read_exact_at(mut file: &File, offset: u64, buf: &mut [u8]) -> io::Result<()>
     file.seek(SeekFrom::Start(offset))?;
     file.read_exact(buf)
 }
-
-#[doc(hidden)]
-pub use crate::compat::store::disk::*;
 
 #[cfg(test)]
 mod tests {

@@ -110,7 +110,7 @@ impl VerifiedRecordRange {
 pub struct ScanTask {
     /// The range of the file to scan. Offsets in the results are relative to its start.
     pub part: Range<u64>,
-    pub look: Arc<dyn StripeScanner>,
+    pub look: Arc<dyn RecordScanner>,
 }
 
 impl ScanTask {
@@ -138,7 +138,7 @@ pub struct ParallelScan(Peekable<StripeResults>);
 
 impl ParallelScan {
     /// Starts a parallel scan of an entire file. Returns `None` if the host has no workers for it.
-    pub fn start(file: &dyn ReadAt, scanner: impl StripeScanner + 'static) -> Option<Self> {
+    pub fn start(file: &dyn ReadAt, scanner: impl RecordScanner + 'static) -> Option<Self> {
         Self::start_in_range(file, 0..file.size(), scanner)
     }
 
@@ -146,7 +146,7 @@ impl ParallelScan {
     pub fn start_in_range(
         file: &dyn ReadAt,
         part: Range<u64>,
-        scanner: impl StripeScanner + 'static,
+        scanner: impl RecordScanner + 'static,
     ) -> Option<Self> {
         if part.is_empty() {
             return None;
@@ -188,9 +188,6 @@ impl ParallelScan {
         self.0.next_if(|stretch| stretch.start <= at)
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::store::stripes::*;
 
 #[cfg(test)]
 pub(crate) mod tests {

@@ -1,9 +1,7 @@
 //! Scans one stripe without doing any I/O. The caller supplies the bytes: fixed-size blocks on a
 //! thread, or stream chunks of any size in a web worker.
 
-use super::{
-    HEADER_BYTES, MAX_RECORD_BYTES, RecordScanner, ScanBuffer, ScanTask, VerifiedRecordRange,
-};
+use super::{HEADER_BYTES, MAX_RECORD_BYTES, ScanBuffer, ScanTask, VerifiedRecordRange};
 use crate::decode::num::{u64_of, usize_of};
 use crate::store::PAGE;
 use std::ops::Range;

@@ -164,9 +164,6 @@ pub fn format_value(value: &Value, differs: &impl Fn(&str, &str) -> String) -> S
     }
 }
 
-#[doc(hidden)]
-pub use crate::compat::view_model::browse_byte_rows::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

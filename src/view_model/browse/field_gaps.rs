@@ -48,9 +48,6 @@ fn declared_end(tree: &FieldTree) -> Option<u64> {
     }
 }
 
-#[doc(hidden)]
-pub use crate::compat::view_model::browse_field_gaps::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

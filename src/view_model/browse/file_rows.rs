@@ -222,9 +222,6 @@ pub fn length_change(fate: &FileFate) -> Option<i64> {
     (before != after).then(|| long_of(after).saturating_sub(long_of(before)))
 }
 
-#[doc(hidden)]
-pub use crate::compat::view_model::browse_file_rows::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

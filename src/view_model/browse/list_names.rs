@@ -50,9 +50,6 @@ pub fn queue_or_index_summaries<'o>(
         .collect()
 }
 
-#[doc(hidden)]
-pub use crate::compat::view_model::browse_list_names::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -89,9 +89,6 @@ impl ListRoute {
     }
 }
 
-#[doc(hidden)]
-pub use crate::compat::view_model::browse_list_route::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -110,9 +110,6 @@ pub fn toggle_terms(text: &str, terms: &[String]) -> String {
     others.chain(added).collect::<Vec<_>>().join(" ")
 }
 
-#[doc(hidden)]
-pub use crate::compat::view_model::browse_loss_filter::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -184,9 +184,6 @@ fn parse_number(text: &str) -> Option<i64> {
     digits.parse().ok()
 }
 
-#[doc(hidden)]
-pub use crate::compat::view_model::browse_message_filter::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -295,11 +295,6 @@ impl fmt::Display for PartitionFilter {
     }
 }
 
-#[doc(hidden)]
-pub use crate::compat::view_model::browse_partitions::*;
-#[doc(hidden)]
-pub use crate::compat::view_model::figures::partition_range_on_byte_axis;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -32,9 +32,6 @@ impl Write for BoundedBuffer {
     }
 }
 
-#[doc(hidden)]
-pub use crate::compat::view_model::browse_payload::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -19,7 +19,6 @@ mod commands;
 mod gone;
 pub(crate) mod incident;
 pub(crate) mod node_report;
-#[doc(hidden)]
 pub mod nodes;
 mod obstacles;
 mod steps;

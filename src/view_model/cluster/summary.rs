@@ -14,11 +14,7 @@ use crate::view_model::summary::{
     Answer, CostLabels, DescribedStep, Invocation, ListedCause, Summary,
 };
 
-#[doc(hidden)]
-pub use crate::compat::view_model::cluster_summary::*;
-
 /// Returns the answer for all nodes. Its commands name them as `invocation` does.
-#[doc(hidden)]
 pub fn cluster_summary(
     comparison: &ReplicaComparison,
     language: Language,

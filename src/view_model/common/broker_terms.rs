@@ -47,6 +47,3 @@ pub fn release_label(broker: &BrokerUsed, language: Language) -> String {
     };
     language.plain(key, &facts! { release = release })
 }
-
-#[doc(hidden)]
-pub use crate::compat::view_model::common_broker_terms::*;

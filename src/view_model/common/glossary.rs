@@ -128,9 +128,6 @@ pub fn definition(key: &str, language: Language) -> Option<Sentence> {
     language.find_sentence(key, &Facts::new())
 }
 
-#[doc(hidden)]
-pub use crate::compat::view_model::common_glossary::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

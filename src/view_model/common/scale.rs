@@ -286,9 +286,6 @@ fn spaced_ticks(scale: &Scale, offsets: impl Iterator<Item = i64>) -> Vec<AxisTi
     placed
 }
 
-#[doc(hidden)]
-pub use crate::compat::view_model::common_scale::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -221,9 +221,6 @@ impl<R> RowCache<R> {
     }
 }
 
-#[doc(hidden)]
-pub use crate::compat::view_model::common_scroll::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -166,6 +166,3 @@ pub fn tally_sentence(rule: &str, language: Language) -> Sentence {
         None => Sentence::plain(rule),
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::view_model::common_steps::*;

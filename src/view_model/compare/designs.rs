@@ -278,6 +278,3 @@ fn question_that_reveals_loss(fate: LossFate) -> DesignQuestion {
         _ => DesignQuestion::After,
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::view_model::compare_designs::*;

@@ -201,6 +201,3 @@ fn advise_on_lagging_offsets(candidate: &TakeoverCandidate<'_>, language: Langua
         _ => language.sentence(keys::NODES_TAKE_AND_RESET, &facts),
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::view_model::compare_nodes::*;

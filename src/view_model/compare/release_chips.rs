@@ -152,12 +152,6 @@ fn minor_version(release: &str) -> &str {
     release.rsplit_once('.').map_or(release, |(line, _)| line)
 }
 
-#[doc(hidden)]
-pub use crate::compat::view_model::compare_release_chips::*;
-
-#[doc(hidden)]
-pub use crate::compat::view_model::release_options::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -249,27 +243,6 @@ mod tests {
         let chips = chip_texts([&[], &none, &[]]);
         assert_eq!(chips.len(), 1);
         assert!(chips[0].0.starts_with(&chip_prefix("5.3")), "{chips:?}");
-    }
-
-    #[test]
-    fn the_user_is_prompted_if_the_result_depends_on_an_assumed_release() {
-        let mut outcome = fixture::crashed_outcome();
-        "5.1.4".clone_into(&mut outcome.broker.release);
-        outcome.broker.rules_of = None;
-        let (version_groups, none) = (release_groups(), rebuilt_difference(0));
-        let choices = |outcome: &Outcome, differs: &[ComparedVerdictField]| {
-            let other = ReleaseDifferences {
-                releases: &version_groups[0],
-                differs,
-            };
-            release_options(outcome, &version_groups, &[other], Language::English)
-        };
-        let offered = choices(&outcome, &none);
-        let names: Vec<&str> = offered.iter().map(|choice| choice.names.as_str()).collect();
-        assert_eq!(names, ["4.9.3, 4.9.8", "5.1.4"], "later ones are upgrades");
-        assert!(choices(&outcome, &[]).is_empty());
-        "asked".clone_into(&mut outcome.broker.found);
-        assert!(choices(&outcome, &none).is_empty());
     }
 
     #[test]

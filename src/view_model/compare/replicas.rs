@@ -64,6 +64,3 @@ pub(crate) fn state_of_copy(log: &ComparedLog, node: usize, language: Language) 
         ReplicaFix::Unknown => keys::REPLICAS_STATE_UNKNOWN,
     })
 }
-
-#[doc(hidden)]
-pub use crate::compat::view_model::replica_advice::*;

@@ -507,9 +507,6 @@ fn describe_log_range(range: EntryTotals, language: Language) -> String {
     language.plain(keys::LOGS_HELD, &facts)
 }
 
-#[doc(hidden)]
-pub use crate::compat::view_model::compare_side_by_side::*;
-
 #[cfg(test)]
 mod tests {
     use crate::model::result::difference::{StepAlignment, difference, verdict_differences};

@@ -61,7 +61,6 @@ impl Diagram {
     }
 
     /// Returns true if the diagram frames files that retention deletes.
-    #[doc(hidden)]
     pub fn shows_expiry(&self) -> bool {
         let mut all = self.elements.iter().flat_map(Element::descendants);
         all.any(|element| element.attribute("class") == Some("expires"))
@@ -246,10 +245,3 @@ pub struct DiagramTable {
     pub headings: Vec<&'static str>,
     pub rows: Vec<Vec<String>>,
 }
-
-pub use crate::compat::view_model::steps::{self, draw_result};
-#[doc(hidden)]
-pub use crate::compat::view_model::{diagram_partitions as partitions, overview};
-
-#[doc(hidden)]
-pub use crate::compat::view_model::result_table::*;

@@ -153,9 +153,6 @@ impl fmt::Display for QueueRowFilter {
     }
 }
 
-#[doc(hidden)]
-pub use crate::compat::view_model::layout_lane_filter::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -26,6 +26,3 @@ pub fn name_sort_key(name: &str) -> (&str, u64, &str) {
     let (topic, queue) = name.rsplit_once('/').unwrap_or((name, ""));
     (topic, queue.parse().unwrap_or(u64::MAX), queue)
 }
-
-#[doc(hidden)]
-pub use crate::compat::view_model::lanes::*;

@@ -270,6 +270,3 @@ pub fn short_name(name: &str) -> String {
         _ => name.to_owned(),
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::view_model::log_bars::*;

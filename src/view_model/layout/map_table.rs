@@ -132,9 +132,6 @@ pub fn fate_id(fate: Fate) -> &'static str {
     }
 }
 
-#[doc(hidden)]
-pub use crate::compat::view_model::layout_map_table::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -25,6 +25,3 @@ pub mod selection;
 pub mod step_changes;
 pub mod story;
 pub mod timeline;
-
-#[doc(hidden)]
-pub use crate::compat::view_model::{close_up, magnifier, partition_steps, phase_strip, readout};

@@ -87,9 +87,6 @@ impl ReplayCache {
     }
 }
 
-#[doc(hidden)]
-pub use crate::compat::view_model::layout_replay::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -107,10 +107,6 @@ pub fn log_offset_of(replay: &ReplayCache, place: Option<&Location>) -> Option<i
     (replay.last.kind_of(now) == Some(LaneKind::Log)).then(|| now.file.start.saturating_add(offset))
 }
 
-#[doc(hidden)]
-pub use crate::compat::view_model::layout_selection::*;
-pub use crate::compat::view_model::selection::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -123,15 +119,6 @@ mod tests {
         assert_eq!(
             outcome.trace.steps[first as usize - 1].rule,
             "check.body-crc"
-        );
-        assert_eq!(
-            log_offset_to_magnify(
-                &outcome,
-                &ReplayCache::new(&outcome),
-                first,
-                deciding_step(&outcome)
-            ),
-            Some(fixture::TRUNCATION_OFFSET)
         );
     }
 

@@ -16,6 +16,3 @@ pub fn changed_range(
     let to = lane.end.log_offset.max(0);
     (old.map(state) != Some(state(lane))).then_some((from.min(to), from.max(to)))
 }
-
-#[doc(hidden)]
-pub use crate::compat::view_model::step_changes::*;

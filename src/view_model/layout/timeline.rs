@@ -154,6 +154,3 @@ pub(crate) fn interpolate((x0, y0): (i64, i64), (x1, y1): (i64, i64), x: i64) ->
     let fraction = distance(x0, x) / distance(x0, x1).max(1.0);
     y0.saturating_add(scale::to_int(fraction * distance(y0, y1)))
 }
-
-#[doc(hidden)]
-pub use crate::compat::view_model::timeline::*;

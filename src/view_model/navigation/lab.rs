@@ -421,8 +421,3 @@ pub fn editable_fields(fields: &FieldTree) -> Vec<(String, String)> {
     rows.filter_map(|row| Some((row.name.clone(), typed(row)?)))
         .collect()
 }
-
-#[doc(hidden)]
-pub use crate::compat::view_model::figures::damaged_offsets;
-#[doc(hidden)]
-pub use crate::compat::view_model::navigation_lab::*;

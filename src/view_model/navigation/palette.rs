@@ -212,9 +212,6 @@ fn step_and_offset_entries(
     found
 }
 
-#[doc(hidden)]
-pub use crate::compat::view_model::navigation_palette::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

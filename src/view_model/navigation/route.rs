@@ -618,9 +618,6 @@ fn parse_location(text: &str) -> Option<Location> {
     })
 }
 
-#[doc(hidden)]
-pub use crate::compat::view_model::navigation_route::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

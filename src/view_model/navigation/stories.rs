@@ -17,6 +17,3 @@ pub fn step_to_watch(sample: &str, trace: &Trace) -> Option<u32> {
     let step = trace.steps.iter().find(|step| step.rule == *rule)?;
     Some(step.number)
 }
-
-#[doc(hidden)]
-pub use crate::compat::view_model::navigation_stories::*;

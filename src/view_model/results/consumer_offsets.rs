@@ -375,9 +375,6 @@ pub(crate) fn thousandths(offset: i64, first: i64, last: i64) -> i64 {
     })
 }
 
-#[doc(hidden)]
-pub use crate::compat::view_model::results_consumer_offsets::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -251,6 +251,3 @@ pub fn remedy(finding: &Finding, language: Language) -> Option<Sentence> {
             .then(otherwise.unwrap_or_default()),
     )
 }
-
-#[doc(hidden)]
-pub use crate::compat::view_model::results_groups::*;

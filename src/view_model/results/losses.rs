@@ -142,7 +142,6 @@ pub fn describe_totals(
 }
 
 /// Like [`describe_totals`], with the losses that the list lacks.
-#[doc(hidden)]
 pub fn describe_all(totals: &LossTotals, broker: &BrokerUsed, language: Language) -> Sentence {
     let listed = describe_totals(totals.count.as_ref(), broker, language);
     let is_empty = (totals.count).is_some_and(|it| it.lost() == 0 && it.torn_bytes == 0);
@@ -153,7 +152,6 @@ pub fn describe_all(totals: &LossTotals, broker: &BrokerUsed, language: Language
 }
 
 /// Says that a list of losses is incomplete, if it is.
-#[doc(hidden)]
 pub fn describe_unlisted(totals: &LossTotals, language: Language) -> Option<Sentence> {
     let n = Some(totals.unlisted).filter(|n| *n > 0)?;
     Some(language.sentence(keys::LOSSES_UNLISTED, &facts! { n = n }))
@@ -243,6 +241,3 @@ fn intact_text_key(intact: u64, lost: u64) -> &'static str {
         keys::LOSSES_READABLE
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::view_model::results_losses::*;

@@ -3,8 +3,6 @@
 
 use super::verdict::VerdictData;
 use crate::model::Outcome;
-use crate::view_model::common::steps::StepGroup;
-use crate::view_model::layout::phase_strip::PhaseSection;
 use crate::view_model::layout::timeline::TimelineLayout;
 use serde::{Deserialize, Serialize};
 
@@ -13,19 +11,14 @@ use serde::{Deserialize, Serialize};
 pub struct Overview {
     pub basis: VerdictData,
     pub ground: TimelineLayout,
-    pub runs: Vec<StepGroup>,
-    pub phases: Vec<PhaseSection>,
 }
 
 impl Overview {
-    /// Computes what the page needs, which leaves `runs` and `phases` empty.
-    pub(crate) fn for_page(outcome: &Outcome) -> Self {
+    pub fn new(outcome: &Outcome) -> Self {
         let last = outcome.map.at(&outcome.trace, u32::MAX);
         let basis = VerdictData::new(outcome, &last);
         Self {
             ground: TimelineLayout::new(outcome, &last),
-            runs: Vec::new(),
-            phases: Vec::new(),
             basis,
         }
     }

@@ -315,7 +315,7 @@ pub fn best_repair(plans: &[Plan]) -> Option<&Plan> {
         .filter(|best| !best.is_unrepaired())
 }
 
-pub(crate) fn messages_saved_by(repair: &ExpectedPlanResult, as_it_is: &ExpectedPlanResult) -> u64 {
+pub fn messages_saved_by(repair: &ExpectedPlanResult, as_it_is: &ExpectedPlanResult) -> u64 {
     let lost = |expect: &ExpectedPlanResult| expect.user_lost().unwrap_or(0);
     lost(as_it_is).saturating_sub(lost(repair))
 }
@@ -407,14 +407,6 @@ pub fn describe_fastest_plan(plans: &[Plan], language: Language) -> Option<Sente
     )
 }
 
-#[doc(hidden)]
-pub use crate::compat::view_model::figures::restore_and_repair_advice;
-#[doc(hidden)]
-pub use crate::compat::view_model::results_plans::*;
-
-#[doc(hidden)]
-pub use crate::compat::view_model::repair_first::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -459,10 +451,6 @@ mod tests {
             plan(Vec::new(), true, Some(49)),
         ];
         assert_eq!(best_repair(&plans), Some(&plans[1]));
-        let next = explain_why_repair_first(&plans, Language::English)
-            .unwrap()
-            .to_string();
-        assert!(next.contains("saves 48"), "{next}");
         assert_eq!(percent_lost(&plans[0], &plans), None);
         assert_eq!(percent_lost(&plans[1], &plans), Some(3));
         assert_eq!(percent_lost(&plans[2], &plans), Some(100));
@@ -482,7 +470,6 @@ mod tests {
     fn no_repair_is_advised_if_none_saves_more() {
         let plans = [from_backup(), plan(Vec::new(), true, Some(1))];
         assert_eq!(best_repair(&plans), None);
-        assert_eq!(explain_why_repair_first(&plans, Language::English), None);
         assert_eq!(
             best_repair(&[plan(Vec::new(), true, Some(0))]),
             None,

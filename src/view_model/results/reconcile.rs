@@ -48,8 +48,3 @@ pub fn describe_consumer_totals(
     }
     parts.into_iter().fold(Sentence::default(), Sentence::then)
 }
-
-#[doc(hidden)]
-pub use crate::compat::view_model::figures::total_of_lost_column;
-#[doc(hidden)]
-pub use crate::compat::view_model::verdict::unlisted_losses_tile;

@@ -50,6 +50,3 @@ pub fn last_known_write(outcome: &Outcome, basis: &Basis) -> Option<i64> {
     let sampled = outcome.map.clock.iter().map(|(_, time)| *time);
     (basis.unflushed_after.or(sampled.max())).filter(|time| *time > 0)
 }
-
-#[doc(hidden)]
-pub use crate::compat::view_model::results_startup_time::*;

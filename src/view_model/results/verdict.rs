@@ -36,23 +36,15 @@ pub struct VerdictData {
     pub amounts: Amounts,
     /// The number of the step that decides the verdict.
     pub deciding: u32,
-    /// The numbers of the steps that may get a label, in order: the step that decides the verdict,
-    /// and the first step that applies each recovery rule.
-    pub(crate) notable: Vec<u32>,
 }
 
 impl VerdictData {
     /// Collects the data in one pass over the trace. `last` is the state of the store after the
     /// last recovery step.
     pub fn new(outcome: &Outcome, last: &StoreStateAtStep) -> Self {
-        let deciding = selection::deciding_step(outcome);
-        let mut seen = foldhash::HashSet::default();
-        let steps = outcome.trace.steps.iter();
-        let notable = steps.filter(|step| seen.insert(&*step.rule) || step.number == deciding);
         Self {
             amounts: amounts(outcome, last),
-            deciding,
-            notable: notable.map(|step| step.number).collect(),
+            deciding: selection::deciding_step(outcome),
         }
     }
 }
@@ -222,14 +214,8 @@ pub(crate) fn advice_to_copy_older_files(outcome: &Outcome, language: Language) 
     advice.unwrap_or_default()
 }
 
-/// Says what to do when there is no repair plan to follow. The text never advises starting the
-/// broker, because that is only known to be safe after the repair plans have been assessed.
-pub(crate) fn advice_without_plans(outcome: &Outcome, language: Language) -> Sentence {
-    let (order, otherwise) = order_without_plans(outcome, language);
-    order.then(otherwise)
-}
-
-/// Returns the two parts of [`advice_without_plans`]: the order, and when it does not apply.
+/// Says what to do when there is no repair plan to follow, and when that does not apply. It never
+/// advises starting the broker, which is only known to be safe once the plans are assessed.
 pub(crate) fn order_without_plans(outcome: &Outcome, language: Language) -> (Sentence, Sentence) {
     let texts = |kind: FindingText, id: &str, facts: &Facts| {
         let otherwise = language.find_sentence(&FindingText::Otherwise.key(id), facts);
@@ -362,37 +348,31 @@ fn needs_queue_tiles(outcome: &Outcome) -> bool {
         || has_lost_entries(&outcome.counts)
 }
 
-#[doc(hidden)]
-pub use crate::compat::view_model::results_verdict::*;
-pub use crate::compat::view_model::verdict::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::model::result::losses::LossCount;
     use crate::view_model::fixture;
+    use crate::view_model::summary::startup_result;
 
-    fn english_verdict(outcome: &Outcome) -> Verdict {
+    fn headline(outcome: &Outcome) -> String {
+        startup_result(outcome, Language::English).to_string()
+    }
+
+    fn tiles(outcome: &Outcome) -> Vec<(&'static str, i64)> {
         let last = outcome.map.at(&outcome.trace, u32::MAX);
-        verdict(outcome, &last, Language::English)
+        let tiles = stat_tiles(outcome, &amounts(outcome, &last), Language::English);
+        tiles.iter().map(|tile| (tile.id, tile.value)).collect()
     }
 
     #[test]
     fn the_verdict_reports_the_truncation_and_the_unchecked_bytes() {
-        let verdict = english_verdict(&fixture::crashed_outcome());
+        let outcome = fixture::crashed_outcome();
         assert!(
-            verdict
-                .headline
-                .to_string()
-                .starts_with("The broker will start. Startup would truncate 200")
+            headline(&outcome).starts_with("The broker will start. Startup would truncate 200")
         );
-        let values: Vec<_> = verdict
-            .tiles
-            .iter()
-            .map(|tile| (tile.id, tile.value))
-            .collect();
         assert_eq!(
-            values,
+            tiles(&outcome),
             [
                 ("verified", 2000),
                 ("unread", 1000),
@@ -414,15 +394,8 @@ mod tests {
             readable: 4,
             ..LossCount::default()
         });
-        let verdict = english_verdict(&outcome);
-        assert!(
-            verdict
-                .headline
-                .to_string()
-                .contains("would lose 4\u{a0}messages")
-        );
-        let tile = verdict.tiles.first().map(|tile| (tile.id, tile.value));
-        assert_eq!(tile, Some(("lost", 4)));
+        assert!(headline(&outcome).contains("would lose 4\u{a0}messages"));
+        assert_eq!(tiles(&outcome)[0], ("lost", 4));
     }
 
     #[test]
@@ -430,14 +403,11 @@ mod tests {
         let mut outcome = fixture::crashed_outcome();
         outcome.end.kind = EndKind::Refused;
         outcome.end.rule = Some("load.log-length".into());
-        let verdict = english_verdict(&outcome);
-        assert_eq!(verdict.tone, Tone::Lost);
+        assert!(headline(&outcome).starts_with("The broker will not start"));
         assert!(
-            verdict
-                .headline
-                .to_string()
-                .starts_with("The broker will not start")
+            !order_without_plans(&outcome, Language::English)
+                .0
+                .is_empty()
         );
-        assert!(!verdict.next.is_empty());
     }
 }

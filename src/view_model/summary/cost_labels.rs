@@ -27,7 +27,6 @@ pub struct CostLabels {
 
 impl CostLabels {
     /// Returns both costs, each with all its harms on one line.
-    #[doc(hidden)]
     pub fn joined(&self, language: Language) -> [String; 2] {
         let comma = language.text(keys::HAPPENED_COMMA);
         let continue_with = |line: String, harm: &String| {

@@ -17,7 +17,6 @@ pub fn what_happened(outcome: &Outcome, language: Language) -> Option<Sentence> 
 
 /// Like [`what_happened`]. If it `follows_repair` in the steps, it says that it describes the store
 /// without that repair.
-#[doc(hidden)]
 pub fn shutdown_and_recovery(
     outcome: &Outcome,
     follows_repair: bool,
@@ -147,6 +146,3 @@ fn partition_log_end(outcome: &Outcome, language: Language) -> Option<String> {
     let facts = facts! { name = &partition.name, offset = log_end };
     Some(language.plain(key, &facts))
 }
-
-#[doc(hidden)]
-pub use crate::compat::view_model::summary_happened::*;

@@ -114,7 +114,6 @@ pub struct Summary {
 impl Summary {
     /// Says which of several causes the repair cures, if one of them states no cost. This is for
     /// a view that has no column of costs.
-    #[doc(hidden)]
     pub fn cured_causes(&self, language: Language) -> Option<Sentence> {
         let faults = Vec::from_iter(self.causes.iter().filter(|cause| !cause.is_downtime));
         let is_cured = |cause: &ListedCause| cause.costs.is_avoided(language);
@@ -131,7 +130,6 @@ impl Summary {
     }
 
     /// Returns true if one of the steps runs `storescope repair`.
-    #[doc(hidden)]
     pub fn has_repair_command(&self) -> bool {
         let mut commands = self.steps.iter().flat_map(|step| &step.commands);
         commands.any(|command| command.subcommand == Some("repair"))

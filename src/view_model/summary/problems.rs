@@ -44,7 +44,6 @@ pub struct ListedCause {
 
 impl ListedCause {
     /// Returns the first sentence, and how many more problems the entry has if it lists them.
-    #[doc(hidden)]
     pub fn short(&self, language: Language) -> Sentence {
         let (first, rest) = self.brief.clone().split_first_sentence();
         match self.problems.len().saturating_sub(1) {

@@ -66,7 +66,6 @@ impl DescribedStep {
 }
 
 /// Returns a step whose order is its first sentence.
-#[doc(hidden)]
 pub fn step(
     sentence: Sentence,
     problems: Vec<usize>,

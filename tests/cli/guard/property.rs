@@ -123,14 +123,14 @@ fn before_and_after(store: &Scratch) -> [BTreeSet<Record>; 2] {
     };
     let conf = (store.options.iter()).find_map(|it| it.strip_prefix("--conf="));
     let conf = conf.and_then(|path| {
-        storescope::input::read_conf(&StorePath::new(path), &fs::read(path).unwrap())
+        storescope::input::read_conf_with_broker(&StorePath::new(path), &fs::read(path).unwrap())
     });
     let options = RecoveryOptions {
         release: option("--broker"),
         at: option("--at").map(|time| time.parse().unwrap()),
         ..RecoveryOptions::default()
     };
-    let options = options.with_config(conf.as_ref());
+    let options = options.with_config(conf.as_ref().map(|(_, conf)| conf));
     let analysis = Analysis::from_files(list(&store.store), &options, &mut drop).unwrap();
     let (recovery, outcome) = (analysis.startup(&mut drop), analysis.outcome(&mut drop));
     let (recovery, outcome) = (recovery.unwrap(), outcome.unwrap());

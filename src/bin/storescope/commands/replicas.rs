@@ -13,8 +13,8 @@ use std::process::ExitCode;
 use std::slice;
 use storescope::Analysis;
 use storescope::advice::Status;
-use storescope::analysis::nodes::peer::{InProcess, Peer, Saved};
 use storescope::analysis::nodes::{compare_remaining_peers, open_nodes_and_summaries};
+use storescope::cluster::peer::{InProcess, Peer, Saved};
 use storescope::contents::replicas::ReplicaComparison;
 
 /// Prints what is wrong with the cluster, what that costs, and what to do.

@@ -13,7 +13,7 @@ use std::io;
 use std::process::{Child, Stdio};
 use std::thread;
 use std::time::{Duration, Instant};
-use storescope::analysis::nodes::peer::{Peer, Reply, Request, Result, garbled};
+use storescope::cluster::peer::{Peer, Reply, Request, Result, garbled};
 use storescope::contents::rows::Explanation;
 use storescope::facts;
 use storescope::language::{Language, keys};

@@ -1004,8 +1004,3 @@ fn loss_without_details(queue: &QueueKey, queue_offset: i64) -> Loss {
     };
     Loss::bare(queue.topic.clone(), slot)
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::analysis_losses::*;
-#[doc(hidden)]
-pub use crate::compat::rocketmq_losses::losses;

@@ -368,6 +368,3 @@ pub fn read_text(store: &Store, path: &StorePath) -> Result<Option<String>, Read
 /// The most bytes that are read from a metadata file. A larger file fails to parse, but no real
 /// metadata file is this large.
 const MAX_FILE_BYTES: u64 = 256 << 20;
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::startup_metadata_config::*;

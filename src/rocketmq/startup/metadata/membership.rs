@@ -85,6 +85,3 @@ fn read_small_file(store: &Store, path: &StorePath) -> Result<Option<Vec<u8>>, R
     read.map_err(|error| error.in_file(path.as_str()))?;
     Ok(Some(bytes))
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::startup_metadata_membership::*;

@@ -530,9 +530,6 @@ pub(super) fn delayed_delivery_time(
 /// The topic in which delayed messages wait (`TopicValidator.RMQ_SYS_SCHEDULE_TOPIC`).
 pub const SCHEDULE_TOPIC: &str = "SCHEDULE_TOPIC_XXXX";
 
-#[doc(hidden)]
-pub use crate::compat::rocketmq::startup_record_check_message::*;
-
 #[cfg(test)]
 pub(crate) mod tests {
     use super::*;

@@ -212,9 +212,6 @@ pub fn belongs_to_a_queue(request: &DispatchRequest) -> bool {
     )
 }
 
-#[doc(hidden)]
-pub use crate::compat::rocketmq::startup_record_dispatch_request::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

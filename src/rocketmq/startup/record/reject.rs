@@ -106,6 +106,3 @@ impl RejectReason {
         }
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::rocketmq::startup_record_reject::*;

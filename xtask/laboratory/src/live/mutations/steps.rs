@@ -178,7 +178,6 @@ mod tests {
     fn texts_in(folder: &Path) -> String {
         let paths = fs::read_dir(folder).unwrap().map(|it| it.unwrap().path());
         paths
-            .filter(|path| !path.ends_with("compat"))
             .map(|path| match path.is_dir() {
                 true => texts_in(&path),
                 false => fs::read_to_string(path).unwrap(),

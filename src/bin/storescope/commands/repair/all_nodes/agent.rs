@@ -13,7 +13,7 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Duration;
-use storescope::analysis::nodes::peer::Request;
+use storescope::cluster::peer::Request;
 use storescope::model::Progress;
 
 /// How long to wait for the first order, which brings the user's own timeout.

@@ -27,7 +27,7 @@ use std::path::Path;
 use std::process::ExitCode;
 use storescope::advice::ClusterDiagnosis;
 use storescope::analysis::nodes::Equalizer;
-use storescope::analysis::nodes::peer::{Detail, Peer, Result, as_peers, garbled};
+use storescope::cluster::peer::{Detail, Peer, Result, as_peers, garbled};
 use storescope::contents::rows::Explanation;
 use storescope::facts;
 use storescope::language::keys;
