@@ -55,7 +55,6 @@
 //! | module | responsibility |
 //! |---|---|
 //! | `tool` | Holds the version of the running program. |
-//! | `collections` | Provides sorted maps, sets and sorts that compile to little code. |
 //! | `decode` | Decodes bytes into named fields. |
 //! | `store` | Reads the input files from directories or archives, and keeps simulated writes in memory. |
 //! | `rocksdb` | Reads keys and values from RocksDB files. |
@@ -115,7 +114,6 @@ pub mod broker;
 pub mod capsule;
 #[doc(hidden)]
 pub mod cluster;
-mod collections;
 #[doc(hidden)]
 pub mod contents;
 #[doc(hidden)]

@@ -4,7 +4,6 @@ use super::Diagnosis;
 use super::problems::damaged_bytes::{DamagedBytes, is_damage};
 use super::problems::findings::{identity, problem_of};
 use super::problems::settle_costs;
-use crate::collections::{Order, SortedMap};
 use crate::facts;
 use crate::model::finding::FindingRole;
 use crate::model::replay::trace::LaneMove;
@@ -13,6 +12,7 @@ use crate::model::result::basis::Basis;
 use crate::model::result::plan::Plan;
 use crate::model::result::problem::{Origin, Problem, Remedy};
 use crate::model::{Change, Finding, Outcome, Severity, history, ids};
+use std::collections::BTreeMap;
 
 /// What the next startup has to do with a problem, in the order in which they are listed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -74,7 +74,7 @@ impl Diagnosis {
         plans: &[Plan],
         findings: &[Finding],
     ) -> Vec<(Problem, Vec<usize>)> {
-        let mut owners = SortedMap::new();
+        let mut owners = BTreeMap::new();
         for (index, problem) in self.problems.iter().enumerate() {
             for finding in &problem.findings {
                 owners.entry(identity(outcome, finding)).or_insert(index);
@@ -96,7 +96,7 @@ impl Diagnosis {
             })
             .collect();
         // Damage must be known before what follows from it, and in order, so that neighbours join.
-        listed.order_by_cached_key(|(_, finding, extent)| {
+        listed.sort_by_cached_key(|(_, finding, extent)| {
             let position = extent
                 .as_ref()
                 .map(|extent| (extent.log.clone(), extent.bytes.start));
@@ -108,8 +108,8 @@ impl Diagnosis {
         });
 
         let mut members = vec![Vec::new(); self.problems.len()];
-        let mut own_problem_of_kind = SortedMap::new();
-        let mut last_problem_of_kind = SortedMap::new();
+        let mut own_problem_of_kind = BTreeMap::new();
+        let mut last_problem_of_kind = BTreeMap::new();
         for (index, finding, extent) in listed {
             let new = members.len();
             let continued = finding
@@ -151,7 +151,7 @@ impl Diagnosis {
             .zip(members.by_ref())
             .collect();
         let mut further: Vec<_> = members.collect();
-        further.order_by_cached_key(|indexes| indexes.iter().min().copied());
+        further.sort_by_cached_key(|indexes| indexes.iter().min().copied());
         problems.extend(further.into_iter().filter_map(|indexes| {
             let mut problem = problem_of(outcome, findings.get(*indexes.first()?)?);
             settle_costs(&mut problem, outcome, plans);
@@ -186,7 +186,7 @@ impl Diagnosis {
         for plan in plans {
             history::append_new_findings(findings, &plan.history);
         }
-        findings.order_by_key(|finding| finding.severity);
+        findings.sort_by_key(|finding| finding.severity);
     }
 }
 

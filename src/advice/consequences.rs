@@ -4,7 +4,6 @@
 use super::{
     AdvisedStep, Assumption, Diagnosis, Headline, Ledger, Problem, RepairEffect, WaitReason,
 };
-use crate::collections::{SortedMap, SortedSet};
 use crate::model::effect::{ClaimSubject, Cure, Effect, When};
 use crate::model::finding::FindingRole;
 use crate::model::harm::{Harm, HarmClass};
@@ -12,9 +11,10 @@ use crate::model::result::advice::AdvisedAction;
 use crate::model::result::outcome::EndKind;
 use crate::model::result::problem::{CauseKind, Cost, Origin, Remedy, hidden_losses, total_costs};
 use crate::model::{Finding, history, ids};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Each harm, with its amount if that is known.
-type Harms = SortedMap<Harm, Option<u64>>;
+type Harms = BTreeMap<Harm, Option<u64>>;
 
 /// What some problems lead to.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -110,7 +110,7 @@ impl Diagnosis {
         });
 
         // The simulation leaves out the steps that are done by hand. None brings a record back.
-        let by_hand: SortedSet<Harm> = remedies()
+        let by_hand: BTreeSet<Harm> = remedies()
             .filter_map(|remedy| remedy.finding()?.harm())
             .collect();
         let is_final = |harm: &Harm| Harm::OF_LOSSES.contains(harm) || *harm == Harm::Redelivery;

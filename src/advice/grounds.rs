@@ -1,7 +1,6 @@
 //! Derives the action from the problems of a store. The other decisions build on that.
 
 use super::{Ledger, Objection, Problem, problems};
-use crate::collections::Order;
 use crate::model::Outcome;
 use crate::model::finding::FindingRole;
 use crate::model::harm::Harm;
@@ -65,7 +64,7 @@ impl<'a> Grounds<'a> {
                 }
             }
         }
-        grounds.problems.order_by_cached_key(problems::seriousness);
+        grounds.problems.sort_by_cached_key(problems::seriousness);
         grounds
     }
 

@@ -2,7 +2,6 @@
 
 use super::grounds::{Doubt, Grounds};
 use super::{AllClear, Objection};
-use crate::collections::Order;
 use crate::model::effect::{Grade, When};
 use crate::model::finding::FindingRole;
 use crate::model::harm::{Harm, HarmClass};
@@ -183,9 +182,9 @@ impl Grounds<'_> {
             .min()
             .unwrap_or(HarmClass::Minor);
         counted.retain(|(harm, _)| class_of(*harm) == worst);
-        counted.order_by_key(|(harm, _)| (*harm == Harm::Retention, !self.is_avoided(*harm)));
+        counted.sort_by_key(|(harm, _)| (*harm == Harm::Retention, !self.is_avoided(*harm)));
         stated.retain(|(_, harm)| harm.class() == worst);
-        stated.order_by_key(|(finding, _)| finding.rank());
+        stated.sort_by_key(|(finding, _)| finding.rank());
 
         let mut findings = self.urgent_findings();
         findings.retain(|finding| finding.harm().is_none_or(|harm| harm.class() <= worst));

@@ -2,7 +2,6 @@
 //! answer.
 
 use super::grounds::Grounds;
-use crate::collections::Order;
 use crate::model::ids::node_roles;
 use crate::model::result::advice::AdvisedAction;
 use crate::model::result::basis::ROLE_OUTDATED;
@@ -88,7 +87,7 @@ impl Grounds<'_> {
         ];
         let unsettled = premises.into_iter().filter(|(_, is_open)| *is_open);
         questions.extend(unsettled.map(|(assumption, _)| self.question(assumption)));
-        questions.order_by_key(|question| question.assumption);
+        questions.sort_by_key(|question| question.assumption);
     }
 
     /// Returns true if the steps give up a part of a log that a replica may have, although no file

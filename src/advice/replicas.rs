@@ -11,7 +11,6 @@
 //! | Some node can be elected. | `add_problems_of_election` |
 //! | Each node is ready. | `add_problems_of_nodes` |
 
-use crate::collections::{Order, SortedMap, SortedSet};
 use crate::contents::node_report::NodeProblem;
 use crate::contents::replicas::{
     ComparedLog, ComparedNode, IdentityKind, LogRepair, QuorumObstacle, Refusal, ReplicaComparison,
@@ -21,7 +20,7 @@ use crate::model::effect::Cure;
 use crate::model::harm::Harm;
 use crate::model::ids;
 use crate::model::result::advice::{AdvisedAction, StatedLoss};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::mem::discriminant;
 
 /// What is wrong with a cluster, what that costs, and what to do about it.
@@ -215,7 +214,7 @@ impl<'c> ClusterDiagnosis<'c> {
         {
             diagnosis.add_for_nodes(ClusterCause::Held, |node| node.held);
         }
-        diagnosis.problems.order_by_key(ClusterProblem::is_downtime);
+        diagnosis.problems.sort_by_key(ClusterProblem::is_downtime);
         diagnosis
     }
 
@@ -245,7 +244,7 @@ impl<'c> ClusterDiagnosis<'c> {
         let (mut logs, nodes): (Vec<_>, Vec<_>) = logs
             .filter_map(|log| Some((log, affected(&log.repair)?)))
             .unzip();
-        logs.order_by_key(|log| log.repair.is_internal);
+        logs.sort_by_key(|log| log.repair.is_internal);
         if !logs.is_empty() {
             self.add(cause, logs, nodes.into_iter().flatten().collect());
         }
@@ -413,9 +412,9 @@ impl<'c> ClusterDiagnosis<'c> {
                 && problems.all(|problem| problem.action == AdvisedAction::Start)
         });
         let logs = self.problems.iter().flat_map(|problem| &problem.logs);
-        let explained: SortedSet<_> = logs.map(|log| &log.name).collect();
+        let explained: BTreeSet<_> = logs.map(|log| &log.name).collect();
         let (is_repaired, stops_consumers) = (self.needs(Need::Repair), self.stops_consumers());
-        let mut own: SortedMap<_, (&NodeProblem, BTreeSet<usize>)> = SortedMap::new();
+        let mut own: BTreeMap<_, (&NodeProblem, BTreeSet<usize>)> = BTreeMap::new();
         for (index, node) in self.comparison.nodes.iter().enumerate() {
             // What else a node lacks shows only once it has its metadata and all its directories.
             let is_complete = !self.comparison.wiped_voters.contains(&index)

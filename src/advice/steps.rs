@@ -3,7 +3,6 @@
 use super::grounds::{Doubt, Grounds};
 use super::problems::serves_without_copy;
 use super::question::{Assumption, Question};
-use crate::collections::Order;
 use crate::model::effect::{ClaimSubject, Cure};
 use crate::model::finding::FindingRole;
 use crate::model::harm::Harm;
@@ -521,7 +520,7 @@ impl Grounds<'_> {
                 .finding()
                 .is_some_and(|finding| finding.has_cure(Cure::Resend))
         };
-        remedies.order_by_cached_key(|remedy| (resends(remedy), remedy.urgency()));
+        remedies.sort_by_cached_key(|remedy| (resends(remedy), remedy.urgency()));
         let mut kinds: Vec<Vec<Remedy>> = Vec::new();
         for remedy in remedies {
             match kinds

@@ -3,7 +3,6 @@
 
 use super::Analysis;
 use crate::broker::RecoveryResult;
-use crate::collections::SortedMap;
 use crate::contents::loss_table::{LostTopic, LostTopics};
 use crate::lab::{self, SimulationError};
 use crate::model::result::losses::Loss;
@@ -12,6 +11,7 @@ use crate::model::result::plan::Plan;
 use crate::model::{Outcome, Progress};
 use crate::planner::assessment::assess;
 use crate::view_model::text::fill_sentences;
+use std::collections::BTreeMap;
 
 /// The number of lost messages that are kept individually. Further ones are merged into ranges of
 /// consecutive offsets per queue.
@@ -83,7 +83,7 @@ pub(super) struct LossRunCollector {
     /// losses end.
     last: Option<Loss>,
     /// The losses that were merged into ranges of consecutive offsets, by topic and queue.
-    others: SortedMap<String, SortedMap<i32, Vec<Loss>>>,
+    others: BTreeMap<String, BTreeMap<i32, Vec<Loss>>>,
 }
 
 impl LossRunCollector {
@@ -141,7 +141,7 @@ impl LossRunCollector {
     }
 
     pub fn into_rows(self) -> Vec<Loss> {
-        let queues = self.others.into_values().flat_map(SortedMap::into_values);
+        let queues = self.others.into_values().flat_map(BTreeMap::into_values);
         self.first
             .into_iter()
             .chain(queues.flatten())

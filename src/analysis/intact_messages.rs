@@ -4,12 +4,12 @@
 use super::Analysis;
 use crate::broker::RecoveryOptions;
 use crate::broker::salvage::{LogEntry, LogEntryOrDamage};
-use crate::collections::SortedMap;
 use crate::decode::num::u64_of;
 use crate::input;
 use crate::model::Location;
 use crate::model::edit::{self, Edit};
 use crate::store::{ReadError, Store, StorePath};
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// What a plan does to the intact messages in the files that it edits.
@@ -22,11 +22,11 @@ pub struct IntactMessages {
 }
 
 /// The bytes that some edits replace or remove, by file or folder.
-struct EditedRanges<'e>(SortedMap<&'e StorePath, Vec<Range<u64>>>);
+struct EditedRanges<'e>(BTreeMap<&'e StorePath, Vec<Range<u64>>>);
 
 impl<'e> EditedRanges<'e> {
     fn of(steps: &'e [Edit]) -> Self {
-        let mut ranges = SortedMap::<_, Vec<_>>::new();
+        let mut ranges = BTreeMap::<_, Vec<_>>::new();
         for step in steps {
             let Some(path) = step.path() else { continue };
             ranges.entry(path).or_default().push(match step {

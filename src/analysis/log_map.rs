@@ -2,7 +2,6 @@
 //! begins and ends and what kind it is.
 
 use super::Analysis;
-use crate::collections::Order;
 use crate::contents::log_records::{LogPoint, LogRecord};
 use crate::contents::loss_map::{DamagedRange, DiagramRowLosses, LossClass, LossMap, LossRanges};
 use crate::evidence::Evidence;
@@ -176,6 +175,6 @@ fn suspects(losses: Option<&DiagramRowLosses>, truncations: &[i64]) -> Vec<Suspe
             LossClass::Unreachable | LossClass::Undelivered => None,
         }));
     }
-    suspects.order_by_key(|suspect| suspect.from);
+    suspects.sort_by_key(|suspect| suspect.from);
     suspects
 }

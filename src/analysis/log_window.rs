@@ -1,7 +1,6 @@
 //! Reads the records in a part of a log, and gives each the fate that the list of losses has.
 
 use super::Analysis;
-use crate::collections::SortedMap;
 use crate::contents::log_records::{
     LogPoint, LogRecord, LogSlice, LogWindow, MAX_WINDOW_RECORDS, MessageIdentity, TopicTotals,
     WindowRequest,
@@ -11,6 +10,7 @@ use crate::contents::loss_table::{LossFilter, LossTable};
 use crate::model::Progress;
 use crate::model::result::losses::{Loss, Slot};
 use crate::store::ReadError;
+use std::collections::BTreeMap;
 
 impl Analysis {
     /// Reads what one picture of a log needs. `losses` are those of this analysis.
@@ -72,7 +72,7 @@ impl Analysis {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Vec<TopicTotals>, ReadError> {
         let LogSlice { log, from, to } = slice;
-        let mut topics: SortedMap<String, TopicTotals> = SortedMap::new();
+        let mut topics: BTreeMap<String, TopicTotals> = BTreeMap::new();
         let add = |count: &mut u64, more: u64| *count = count.saturating_add(more);
         self.read_log(log, &LogPoint::Offset(*from), &mut |record| {
             if let Some(message) = record.message

@@ -9,7 +9,6 @@ use crate::cluster::local::LocalLogs;
 use crate::cluster::peer::{Detail, Reply, Request, Result};
 use crate::cluster::summary::NodeSummary;
 use crate::cluster::unread;
-use crate::collections::Order;
 use crate::contents::filter::Filter;
 use crate::contents::rows::Explanation;
 use crate::evidence::aliases::Aliases;
@@ -335,7 +334,7 @@ impl ClusterNode {
             .plans(progress)
             .map_err(|why| failed(&self.name, why))?;
         let mut plans: Vec<_> = plans.iter().enumerate().collect();
-        plans.order_by_key(|(index, _)| *index != advised);
+        plans.sort_by_key(|(index, _)| *index != advised);
         for (index, plan) in plans {
             if plan.is_served() && !plan.needs_a_backup() && !plan.has_failed_verification() {
                 let edits: Vec<_> = plan.steps().cloned().collect();

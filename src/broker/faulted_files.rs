@@ -4,16 +4,16 @@
 //! All of them are intact there, but only the files after the faults show which can be saved.
 
 use super::{RecoveryOptions, RecoveryResult};
-use crate::collections::SortedMap;
 use crate::model::result::losses::Loss;
 use crate::store::same_bytes::share_bytes;
 use crate::store::{ReadAt, ReadError, Store, StorePath, read_range};
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 /// The files before and after the simulated faults.
 pub(crate) struct FaultedFiles<'s> {
     before: &'s Store,
-    after: SortedMap<&'s StorePath, &'s Rc<dyn ReadAt>>,
+    after: BTreeMap<&'s StorePath, &'s Rc<dyn ReadAt>>,
 }
 
 impl<'s> FaultedFiles<'s> {

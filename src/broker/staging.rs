@@ -1,7 +1,6 @@
 //! Changes to a store that are not written yet. Unlike a list of edits, they do not hold the new
 //! bytes in memory.
 
-use crate::collections::SortedMap;
 use crate::model::edit::Edit;
 use crate::store::spliced::{FileSlice, SplicedFile};
 use crate::store::{ReadAt, ReadError, Store, StorePath};
@@ -12,7 +11,7 @@ use std::rc::Rc;
 pub struct Staging {
     original: Store,
     /// The content of each changed path, or `None` if the file is deleted.
-    files: SortedMap<StorePath, Option<SplicedFile>>,
+    files: BTreeMap<StorePath, Option<SplicedFile>>,
     touched: BTreeSet<StorePath>,
 }
 
@@ -30,7 +29,7 @@ impl Staging {
     pub(crate) fn new(original: Store) -> Self {
         Self {
             original,
-            files: SortedMap::new(),
+            files: BTreeMap::new(),
             touched: BTreeSet::new(),
         }
     }

@@ -6,7 +6,6 @@ use super::{
     SCHEMA, names, read_member, stored,
 };
 use crate::broker::BrokerConf;
-use crate::collections::Order;
 use crate::evidence::Evidence;
 use crate::evidence::aliases::Aliases;
 use crate::store::partial_file::{AvailableRange, PartialFile};
@@ -144,7 +143,7 @@ fn store_from_included_ranges(manifest: &Manifest, bytes: &Rc<dyn ReadAt>) -> St
             offset_in_bytes = offset_in_bytes.saturating_add(length);
         }
         // The manifest's order gives the offsets in `bytes`, so sorting must come last.
-        pieces.order_by_key(|piece| piece.offset);
+        pieces.sort_by_key(|piece| piece.offset);
         let partial_file = PartialFile {
             size: file.length,
             pieces,

@@ -5,7 +5,6 @@ use super::checksums::Checksums;
 use super::{
     BYTES_FILE, EVIDENCE_FILE, MANIFEST_FILE, Manifest, ManifestFile, SCHEMA, names, stored,
 };
-use crate::collections::{Order, SortedMap};
 use crate::evidence::Evidence;
 use crate::evidence::aliases::{AliasTable, Aliases};
 use crate::evidence::inputs::checksum_of_data;
@@ -16,6 +15,7 @@ use crate::store::as_zip::write_zip;
 use crate::store::in_page::embed_zip_in_html;
 use crate::store::{ReadError, Store, StorePath, read_range};
 use crate::view_model::summary::edited_notice_from_findings;
+use std::collections::BTreeMap;
 use std::io::Write;
 use std::ops::Range;
 
@@ -157,7 +157,7 @@ fn manifest_files(
     wanted: Checksums,
 ) -> Vec<ManifestFile> {
     let inputs = evidence.inputs.iter().flatten();
-    let checksums: SortedMap<_, _> = inputs.map(|input| (&input.path, &input.sha256)).collect();
+    let checksums: BTreeMap<_, _> = inputs.map(|input| (&input.path, &input.sha256)).collect();
     let start_and_length =
         |range: &Range<u64>| (range.start, range.end.saturating_sub(range.start));
     let hashes_data = wanted != Checksums::Nothing && evidence.inputs.is_none();
@@ -222,7 +222,7 @@ impl PackedCapsule {
     }
 }
 
-type RangesByFile = SortedMap<StorePath, Vec<Range<u64>>>;
+type RangesByFile = BTreeMap<StorePath, Vec<Range<u64>>>;
 
 /// Chooses the byte ranges to save with an analysis. A small store is included completely. For a
 /// large store, each of the [`wanted_ranges`] is included with its context, unless it exceeds the
@@ -290,7 +290,7 @@ fn referenced_input_locations(evidence: &Evidence) -> impl Iterator<Item = &Loca
 
 /// Sorts ranges and merges those that overlap or touch.
 fn merge_ranges(pieces: &mut Vec<Range<u64>>) {
-    pieces.order_by_key(|piece| piece.start);
+    pieces.sort_by_key(|piece| piece.start);
     let mut merged: Vec<Range<u64>> = Vec::new();
     for piece in pieces.drain(..) {
         match merged.last_mut() {

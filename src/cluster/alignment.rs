@@ -8,7 +8,6 @@ use super::index::{Cuts, is_cut_between};
 use super::peer::{Peer, Reply, Request, Result, ask_each, garbled};
 use super::summary::{LogSummary, Run};
 use super::survey::SharedLog;
-use crate::collections::SortedMap;
 use std::collections::BTreeMap;
 use std::iter::once;
 
@@ -52,7 +51,7 @@ pub(super) fn align(logs: &mut [SharedLog], peers: &mut [&mut dyn Peer]) -> Resu
 }
 
 /// What to ask of each node.
-type Requests = SortedMap<usize, BTreeMap<String, (i64, Cuts)>>;
+type Requests = BTreeMap<usize, BTreeMap<String, (i64, Cuts)>>;
 
 fn request(
     requests: &mut Requests,
@@ -99,7 +98,7 @@ fn divide(
     mut requests: Requests,
 ) -> Result<()> {
     requests.retain(|node, _| peers.get(*node).is_some_and(|peer| !peer.is_saved()));
-    let mut divided = SortedMap::new();
+    let mut divided = BTreeMap::new();
     for (node, reply) in ask_each(peers, |node| requests.remove(&node).map(Request::Divide))? {
         match reply {
             Reply::Logs(logs) if logs.values().all(LogSummary::is_well_formed) => {
@@ -145,7 +144,7 @@ fn finer_cuts(log: &SharedLog) -> Cuts {
         return cuts;
     }
     let compacted_to = log.compacted_to();
-    let mut cells: SortedMap<i64, Vec<&Run>> = SortedMap::new();
+    let mut cells: BTreeMap<i64, Vec<&Run>> = BTreeMap::new();
     for run in log.copies.iter().flat_map(|copy| &copy.log.runs) {
         if !run.is_filler && run.offset >= compacted_to {
             cells.entry(log.cell_of(run.offset)).or_default().push(run);

@@ -7,11 +7,10 @@ use super::merge::{ReplicaLogCursor, advance_together};
 use super::summary::{NodeSummary, Run};
 use super::survey::{Replica, SharedLog};
 use crate::broker::salvage::LogReplicationInfo;
-use crate::collections::{SortedMap, SortedSet};
 use crate::contents::replicas::{ComparedLog, ReplicaFix, ReplicaLogStatus};
 use crate::decode::num::u64_of;
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::iter::once;
 
 /// Returns true if a message that they share connects all nodes that have messages. The name of
@@ -30,7 +29,7 @@ pub(super) fn are_known_replicas<'c>(
     let with_messages: BTreeSet<usize> = copies
         .filter_map(|copy| copy.last.is_some().then_some(copy.node))
         .collect();
-    let sharing: SortedSet<(usize, usize)> =
+    let sharing: BTreeSet<(usize, usize)> =
         logs.clone().flat_map(|log| &log.sharing).copied().collect();
     are_connected(&Vec::from_iter(with_messages), |a, b| {
         is_named(a) && is_named(b) && !diverge(a, b) || sharing.contains(&(a.min(b), a.max(b)))
@@ -54,7 +53,7 @@ struct ReplicaStats {
     first_damage: Option<i64>,
     /// For each other node, by node index: the entries that its copy of the log has and this copy
     /// lacks.
-    lacks: SortedMap<usize, MissingEntries>,
+    lacks: BTreeMap<usize, MissingEntries>,
 }
 
 /// The entries of another copy that one copy does not have.
@@ -107,7 +106,7 @@ impl ReplicaStats {
             older: 0,
             damaged: u64_of(damage.clone().count()),
             first_damage: damage.next(),
-            lacks: SortedMap::new(),
+            lacks: BTreeMap::new(),
         }
     }
 
@@ -176,13 +175,13 @@ pub(super) struct CopiesComparison {
     replicas: Vec<ReplicaStats>,
     diverges_at: Option<i64>,
     /// The pairs of nodes that have an entry in common, the lower index first.
-    sharing: SortedSet<(usize, usize)>,
+    sharing: BTreeSet<(usize, usize)>,
     /// The entries whose copies differ only in bytes without a checksum.
     altered: EntryCount,
     /// For each pair of nodes, the latest entries whose copies differ in their epoch. A producer
     /// may have sent them again to a new leader, so they count as altered only once the pair agrees
     /// again.
-    in_other_epoch: SortedMap<(usize, usize), EntryCount>,
+    in_other_epoch: BTreeMap<(usize, usize), EntryCount>,
 }
 
 #[derive(Clone, Copy, Default)]
@@ -213,9 +212,9 @@ impl CopiesComparison {
                 .map(|copy| ReplicaStats::new(copy, log.lost_start_of(copy)))
                 .collect(),
             diverges_at: None,
-            sharing: SortedSet::new(),
+            sharing: BTreeSet::new(),
             altered: EntryCount::default(),
-            in_other_epoch: SortedMap::new(),
+            in_other_epoch: BTreeMap::new(),
         };
         let mut cursors: Vec<_> = log
             .copies

@@ -13,7 +13,6 @@ use super::patches::{Damage, LogPlan};
 use super::peer::{Detail, Peer, Reply, Request, Result, ask_each, garbled};
 use super::survey::{SharedLog, Survey};
 use super::wiped_quorum::WipedQuorum;
-use crate::collections::{Order, SortedMap};
 use crate::contents::replicas::ReplicaComparison;
 use crate::contents::rows::Explanation;
 use crate::decode::num::u64_of;
@@ -78,7 +77,7 @@ impl Equalizer {
             None => None,
         };
         let first_pass = Pass {
-            repairers: &SortedMap::new(),
+            repairers: &BTreeMap::new(),
             damage: Damage::Keep,
             refused: &self.refused,
         };
@@ -127,7 +126,7 @@ impl Equalizer {
 #[derive(Clone, Copy)]
 struct Pass<'p> {
     /// The node that has repaired each log.
-    repairers: &'p SortedMap<String, usize>,
+    repairers: &'p BTreeMap<String, usize>,
     damage: Damage,
     refused: &'p BTreeSet<String>,
 }
@@ -169,7 +168,7 @@ fn copy_and_check(
     {
         return Err(unequal(log, survey.name(refusal.node())));
     }
-    let promised: SortedMap<_, _> = planned
+    let promised: BTreeMap<_, _> = planned
         .iter()
         .map(|(log, plan)| ((*log, plan.id.clone()), plan.end))
         .collect();
@@ -209,8 +208,8 @@ pub(super) fn copy(
     plans: Vec<(&str, LogPlan)>,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<()> {
-    let mut routes: SortedMap<(usize, Vec<usize>), Route> = SortedMap::new();
-    let mut changes: SortedMap<usize, BTreeMap<_, _>> = SortedMap::new();
+    let mut routes: BTreeMap<(usize, Vec<usize>), Route> = BTreeMap::new();
+    let mut changes: BTreeMap<usize, BTreeMap<_, _>> = BTreeMap::new();
     let mut state = Progress { bytes: 0, of: 0 };
     for (log, plan) in plans {
         for transfer in plan.transfers.into_values() {
@@ -262,7 +261,7 @@ fn repair_on_one_node(
     peers: &mut [&mut dyn Peer],
     survey: &Survey,
     refused: &BTreeSet<String>,
-) -> Result<SortedMap<String, usize>> {
+) -> Result<BTreeMap<String, usize>> {
     let proposals = ask_each(peers, |node| {
         let may_repair = |log: &&SharedLog| {
             let end = log.copies.iter().map(|copy| copy.log.end()).max();
@@ -292,8 +291,8 @@ fn repair_on_one_node(
                 .map(|(log, restored)| (restored, log, node)),
         );
     }
-    offers.order();
-    let repairers: SortedMap<_, _> = offers
+    offers.sort();
+    let repairers: BTreeMap<_, _> = offers
         .into_iter()
         .map(|(_, log, node)| (log, node))
         .collect();

@@ -7,8 +7,8 @@
 use super::index::Cuts;
 use super::summary::{LogSummary, Run};
 use super::survey::SharedLog;
-use crate::collections::SortedMap;
 use crate::decode::num::{long_len, u64_of};
+use std::collections::BTreeMap;
 use std::iter::{once, successors};
 use std::ops::Range;
 
@@ -71,7 +71,7 @@ pub(super) fn align(log: &mut SharedLog) {
         copy.log.runs = parts;
     }
     // Parts that agree must have the same size, although each was estimated from another run.
-    let mut sizes = SortedMap::new();
+    let mut sizes = BTreeMap::new();
     for part in log.copies.iter_mut().flat_map(|copy| &mut copy.log.runs) {
         part.bytes = *sizes.entry((part.offset, part.hash)).or_insert(part.bytes);
     }

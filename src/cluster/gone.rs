@@ -7,11 +7,11 @@
 use super::survey::{SharedLog, Survey};
 use super::unflushed::last_time;
 use super::wiped_quorum::{absent_majority, voter_ids};
-use crate::collections::SortedMap;
 use crate::contents::replicas::{GoneNodes, IdentityKind};
 use crate::contents::rows::Explanation;
 use crate::facts;
 use crate::model::Fact;
+use std::collections::BTreeMap;
 
 /// Fails if the metadata knows no node with one of the IDs, which is then probably mistyped.
 pub(super) fn assess(survey: &Survey) -> Result<GoneNodes, Explanation> {
@@ -66,7 +66,7 @@ fn add_stale_logs(survey: &Survey, gone: &mut GoneNodes) {
         let names = logs.filter(|_| !has_partitions).map(|log| log.name.clone());
         gone.possibly_stale.extend(names);
     }
-    let logs: SortedMap<_, _> = survey.logs.iter().map(|log| (&log.name, log)).collect();
+    let logs: BTreeMap<_, _> = survey.logs.iter().map(|log| (&log.name, log)).collect();
     let stale = gone.stale.iter().chain(&gone.possibly_stale);
     let stale = stale.map(|name| logs.get(name).copied());
     let of_users = stale.filter(|log| !log.is_some_and(is_internal));

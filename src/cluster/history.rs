@@ -9,7 +9,6 @@
 use super::summary::Run;
 use super::survey::{Replica, SharedLog};
 use crate::broker::replication::{EpochStarts, epoch_at};
-use crate::collections::Order;
 use crate::contents::replicas::Refusal;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -80,9 +79,9 @@ pub(super) fn authority(copy: &Replica) -> Authority {
 impl<'l> History<'l> {
     pub fn of(log: &'l SharedLog, base: Base) -> Self {
         let (mut joined, detached) = separate_detached(log);
-        joined.order_by_cached_key(|copy| Reverse((authority(copy), copy.log.end())));
+        joined.sort_by_cached_key(|copy| Reverse((authority(copy), copy.log.end())));
         let epochs = joined.first().map(|newest| newest.log.known_epochs());
-        joined.order_by_key(|copy| {
+        joined.sort_by_key(|copy| {
             ![Base::Repaired(copy.node), Base::Only(copy.node)].contains(&base)
         });
         let mut history = Self {
@@ -349,7 +348,7 @@ fn continues_at(copy: &Replica, end: i64, next: i64) -> bool {
 /// Returns the copies that overlap the longest one, directly or through others, and then the rest.
 fn separate_detached(log: &SharedLog) -> (Vec<&Replica>, Vec<&Replica>) {
     let mut copies: Vec<_> = log.copies.iter().collect();
-    copies.order_by_key(|copy| Reverse(copy.log.end()));
+    copies.sort_by_key(|copy| Reverse(copy.log.end()));
     let longest = copies.first().map_or(0, |copy| copy.log.end());
     let mut start = longest;
     let has_lost_start = copies.iter().any(|copy| log.lost_start_of(copy).is_some());

@@ -11,7 +11,6 @@ use crate::broker::replication::{
 use crate::broker::salvage::Salvager;
 use crate::broker::staging::{StagedEdits, Staging};
 use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::collections::{SortedMap, SortedSet};
 use crate::contents::filter::Filter;
 use crate::contents::rows::Explanation;
 use crate::decode::num::{long_of, u64_of, usize_of};
@@ -36,14 +35,14 @@ pub(crate) struct LocalLogs {
     /// The summary without the logs.
     identity: NodeSummary,
     log_ends: Option<BTreeMap<String, i64>>,
-    logs: SortedMap<String, LogIndex>,
+    logs: BTreeMap<String, LogIndex>,
     staging: Staging,
     /// The store with the staged changes.
     pub store: Store,
     /// It grows whenever `store` changes.
     pub revision: u64,
     outgoing: VecDeque<(String, Block)>,
-    received: SortedMap<String, BTreeMap<i64, (PieceOrigin, FileSlice)>>,
+    received: BTreeMap<String, BTreeMap<i64, (PieceOrigin, FileSlice)>>,
     spool: Spool,
 }
 
@@ -57,7 +56,7 @@ impl LocalLogs {
     ) -> Result<Self, ReadError> {
         let salvager = salvager_for(store, options)?;
         let mut on_bytes = progress_reporter(store.bytes(), progress);
-        let mut logs = SortedMap::new();
+        let mut logs = BTreeMap::new();
         for (name, copy) in salvager.log_copies(store, options)? {
             let mut index = LogIndex::new(copy);
             let first = index.files.iter().find(|(_, path)| !skipped.contains(path));
@@ -88,7 +87,7 @@ impl LocalLogs {
             store: store.clone(),
             revision: 0,
             outgoing: VecDeque::new(),
-            received: SortedMap::new(),
+            received: BTreeMap::new(),
             spool: Spool::default(),
         })
     }
@@ -388,7 +387,7 @@ impl LocalLogs {
         edits: impl Iterator<Item = &'e Edit>,
     ) -> Result<(), ReadError> {
         let folders = logs.iter().map(|name| Ok(self.files_of(name)?.folder()));
-        let folders: SortedSet<_> = folders.collect::<Result<_, ReadError>>()?;
+        let folders: BTreeSet<_> = folders.collect::<Result<_, ReadError>>()?;
         for edit in edits {
             if edit
                 .path()
@@ -417,12 +416,12 @@ impl LocalLogs {
         &self,
         store: &Store,
         changed: &BTreeSet<StorePath>,
-    ) -> Result<SortedMap<String, LogIndex>, ReadError> {
+    ) -> Result<BTreeMap<String, LogIndex>, ReadError> {
         let folders = changed
             .iter()
             .flat_map(|path| [path.clone(), path.parent()]);
-        let folders: SortedSet<_> = folders.collect();
-        let mut logs = SortedMap::new();
+        let folders: BTreeSet<_> = folders.collect();
+        let mut logs = BTreeMap::new();
         for (name, copy) in self.salvager.log_copies(store, &self.options)? {
             if let Some(old) = self.logs.get(&name)
                 && copy

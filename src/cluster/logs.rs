@@ -6,12 +6,11 @@
 //! cannot be read, and are not compared.
 
 use crate::broker::RecoveryOptions;
-use crate::collections::{SortedMap, SortedSet};
 pub use crate::contents::log_pair::{EntryTotals, LogComparison};
 use crate::decode::num::u64_of;
 use crate::input;
 use crate::store::{ReadError, Store};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::hash::BuildHasher;
 
 /// The length and hash of an entry's bytes.
@@ -21,7 +20,7 @@ struct EntryDigest {
     hash: u64,
 }
 
-type LogDigest = SortedMap<i64, EntryDigest>;
+type LogDigest = BTreeMap<i64, EntryDigest>;
 
 /// Compares two stores, and returns one result for each log that either of them has.
 pub fn compare(
@@ -29,7 +28,7 @@ pub fn compare(
     right: (&Store, &RecoveryOptions),
 ) -> Result<Vec<LogComparison>, ReadError> {
     let (left, right) = (digest_logs(left)?, digest_logs(right)?);
-    let names: SortedSet<&String> = left.keys().chain(right.keys()).collect();
+    let names: BTreeSet<&String> = left.keys().chain(right.keys()).collect();
     let none = LogDigest::new();
     let of = |name: &String| {
         let (left, right) = (left.get(name), right.get(name));
@@ -40,8 +39,8 @@ pub fn compare(
 
 fn digest_logs(
     (store, asked): (&Store, &RecoveryOptions),
-) -> Result<SortedMap<String, LogDigest>, ReadError> {
-    let mut logs: SortedMap<String, LogDigest> = SortedMap::new();
+) -> Result<BTreeMap<String, LogDigest>, ReadError> {
+    let mut logs: BTreeMap<String, LogDigest> = BTreeMap::new();
     let hasher = foldhash::quality::FixedState::default();
     input::model_for(store, asked).for_each_log_entry(
         store,

@@ -5,9 +5,9 @@ use super::peer::LogPatches;
 use super::summary::Run;
 use super::survey::{Replica, SharedLog};
 use crate::broker::replication::Patch;
-use crate::collections::{SortedMap, SortedSet};
 use crate::contents::replicas::{LogRepair, Refusal};
 use crate::decode::num::pos_of;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 /// A node that cannot come to lead is left to fetch a longer tail after its startup.
@@ -29,13 +29,13 @@ pub(super) struct LogPlan {
     /// The end of the history.
     pub end: Option<i64>,
     /// The changes by node.
-    pub changes: SortedMap<usize, LogPatches>,
+    pub changes: BTreeMap<usize, LogPatches>,
     /// The runs that move, by their offset.
-    pub transfers: SortedMap<i64, Transfer>,
+    pub transfers: BTreeMap<i64, Transfer>,
     /// The runs that are exported. Two nodes can have the same fork.
-    exported: SortedSet<(i64, u64)>,
+    exported: BTreeSet<(i64, u64)>,
     /// Each version of the entries that still differ after the repair, with a node that has it.
-    old_forks: SortedMap<(i64, u64), (usize, i64)>,
+    old_forks: BTreeMap<(i64, u64), (usize, i64)>,
 }
 
 pub(super) struct Transfer {

@@ -7,7 +7,6 @@ use super::peer::{Detail, Peer, Reply, Request, Result, ask_each, garbled};
 use super::summary::{LogSummary, NodeSummary};
 use crate::broker::replication::{Assignment, Membership};
 use crate::broker::salvage::LogReplicationInfo;
-use crate::collections::{SortedMap, SortedSet};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The ID of a RocketMQ master whose role is fixed.
@@ -142,7 +141,7 @@ impl Survey {
         let node_count = memberships.clone().map(|known| known.node_count).max();
         let newest = memberships.max_by_key(|known| (known.metadata_position(), known.is_complete));
         let newest = newest.cloned().unwrap_or_default();
-        let mut by_name: SortedMap<String, Vec<Replica>> = SortedMap::new();
+        let mut by_name: BTreeMap<String, Vec<Replica>> = BTreeMap::new();
         for (index, node) in nodes.iter_mut().enumerate() {
             for (name, copy) in current_copies(index, node, &newest) {
                 by_name.entry(name).or_default().push(copy);
@@ -238,7 +237,7 @@ fn current_copies(
 ) -> Vec<(String, Replica)> {
     let mut logs = std::mem::take(&mut node.logs);
     let is_among = |ids: &[String]| node.id.as_ref().is_none_or(|id| ids.contains(id));
-    let mut stale = SortedMap::new();
+    let mut stale = BTreeMap::new();
     if node.id.is_some() && node.membership.metadata_position() < newest.metadata_position() {
         let is_current = |name: &String, log: &LogSummary| {
             newest.assignments.get(name).is_some_and(|known| {
@@ -283,11 +282,11 @@ fn current_copies(
 /// Separates copies that have different ids. A topic that was deleted and created again while a
 /// node was down has the same name there, but it is another log.
 fn group_by_log_id(copies: Vec<Replica>) -> Vec<Vec<Replica>> {
-    let ids: SortedSet<_> = copies.iter().flat_map(|copy| &copy.log.id).collect();
+    let ids: BTreeSet<_> = copies.iter().flat_map(|copy| &copy.log.id).collect();
     if ids.len() <= 1 {
         return vec![copies];
     }
-    let mut by_id: SortedMap<_, Vec<_>> = SortedMap::new();
+    let mut by_id: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for copy in copies {
         by_id.entry(copy.log.id.clone()).or_default().push(copy);
     }

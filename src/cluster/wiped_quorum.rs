@@ -8,7 +8,6 @@ use super::peer::{Detail, Peer, Reply, Request, Result, ask_each, garbled};
 use super::summary::NodeSummary;
 use super::survey::Survey;
 use crate::broker::replication::Membership;
-use crate::collections::SortedSet;
 use crate::contents::replicas::QuorumObstacle;
 use crate::contents::rows::Explanation;
 use crate::decode::num::u64_of;
@@ -54,7 +53,7 @@ fn is_unseen(node: &NodeSummary) -> bool {
 
 /// Returns the IDs of the voters. Once a dynamic quorum has lost every log, only the settings of
 /// its controllers show them.
-pub(super) fn voter_ids(nodes: &[NodeSummary]) -> SortedSet<&String> {
+pub(super) fn voter_ids(nodes: &[NodeSummary]) -> BTreeSet<&String> {
     let all = nodes.iter().map(|node| &node.membership);
     let informed = all.clone().filter(|known| !known.quorum.voters.is_empty());
     match informed.max_by_key(|known| known.metadata_position()) {

@@ -1,7 +1,6 @@
 //! The map of each log: where it is damaged, and where its lost messages are. Every picture reads
 //! it. Lost messages may be merged into fewer ranges for drawing, but damage is exact.
 
-use crate::collections::Order;
 use crate::model::result::damage::DamageKind;
 use crate::model::result::losses::{Loss, LossFate, Slot};
 use crate::model::retention::ScheduledDeletion;
@@ -76,7 +75,7 @@ impl LossRanges {
         self.ranges = self.ranges();
         let pairs = self.ranges.iter().zip(self.ranges.iter().skip(1));
         let mut gaps: Vec<i64> = pairs.map(|(a, b)| b.from.saturating_sub(a.to)).collect();
-        gaps.order_by_key(|gap| Reverse(*gap));
+        gaps.sort_by_key(|gap| Reverse(*gap));
         if let Some(&gap) = gaps.get(kept) {
             merge_ranges(&mut self.ranges, gap);
             self.is_merged = true;
@@ -86,7 +85,7 @@ impl LossRanges {
     /// Returns the ranges in order.
     pub(crate) fn ranges(&self) -> Vec<LossRange> {
         let mut ranges = self.ranges.clone();
-        ranges.order();
+        ranges.sort();
         merge_ranges(&mut ranges, 0);
         ranges
     }

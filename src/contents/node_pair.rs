@@ -5,10 +5,9 @@
 //! nodes.
 
 use super::consumer_offsets::{ConsumerOffsets, GroupProgress, LogEnds, QueueEnds};
-use crate::collections::{SortedMap, SortedSet};
 use crate::decode::num::{long_len, pos_of};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The comparison of two nodes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -144,9 +143,9 @@ pub struct GroupPair {
 /// One node's queue ends and committed offsets, indexed for the comparison.
 struct NodeOffsets<'a> {
     /// The ends by topic and queue id, or `None` if only a consumer offset file was given.
-    queues: Option<SortedMap<(&'a str, i32), &'a QueueEnds>>,
+    queues: Option<BTreeMap<(&'a str, i32), &'a QueueEnds>>,
     /// The committed offsets by group, topic and queue id.
-    committed: SortedMap<(&'a str, &'a str, i32), i64>,
+    committed: BTreeMap<(&'a str, &'a str, i32), i64>,
 }
 
 impl<'a> NodeOffsets<'a> {
@@ -215,7 +214,7 @@ impl NodePairComparison {
         let (Some(left), Some(right)) = (&left.queues, &right.queues) else {
             return;
         };
-        let queues: SortedSet<_> = left.keys().chain(right.keys()).collect();
+        let queues: BTreeSet<_> = left.keys().chain(right.keys()).collect();
         for queue in queues {
             let left_ends = left.get(queue).copied();
             let right_ends = right.get(queue).copied();
@@ -233,7 +232,7 @@ impl NodePairComparison {
         right: &NodeOffsets<'a>,
         share_all_queues: bool,
     ) {
-        let keys: SortedSet<_> = left
+        let keys: BTreeSet<_> = left
             .committed
             .keys()
             .chain(right.committed.keys())

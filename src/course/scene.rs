@@ -3,14 +3,14 @@
 use super::control::{Control, store_time};
 use super::essay::{Essay, Section};
 use super::traps;
-use crate::collections::SortedMap;
+use std::collections::BTreeMap;
 
 /// A figure with the values of its controls.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Scene {
     pub section: &'static Section,
     /// The values that the reader has changed.
-    changes: SortedMap<Control, u32>,
+    changes: BTreeMap<Control, u32>,
 }
 
 impl Scene {
@@ -18,7 +18,7 @@ impl Scene {
     pub fn parse(section: &'static Section, state: &str) -> Self {
         let mut scene = Self {
             section,
-            changes: SortedMap::new(),
+            changes: BTreeMap::new(),
         };
         let implied: &[_] = if section.is_exercise() {
             &[Control::Step]

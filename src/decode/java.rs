@@ -2,7 +2,6 @@
 //! parsing numbers.
 
 use super::num::java_int;
-use crate::collections::Order;
 use std::borrow::Cow;
 
 /// Decodes bytes like `new String(bytes, UTF_8)`. Unlike Rust's lossy decoding, Java replaces an
@@ -95,7 +94,7 @@ pub fn hash_map_order<T>(bins: usize, mut entries: Vec<T>, hash: impl Fn(&T) -> 
         bins = bins.saturating_mul(2);
     }
     let last_bin = u32::try_from(bins.saturating_sub(1)).unwrap_or(u32::MAX);
-    entries.order_by_cached_key(|entry| {
+    entries.sort_by_cached_key(|entry| {
         let hash = hash(entry).cast_unsigned();
         (hash ^ (hash >> 16)) & last_bin
     });

@@ -4,7 +4,6 @@
 //! a trailing `\` continues the line. Escapes such as `\t`, `\n` and `\u00e9` are decoded. The
 //! encoding is ISO-8859-1. If a key occurs twice, the last value wins.
 
-use crate::collections::SortedMap;
 use std::collections::BTreeMap;
 
 /// A UTF-8 byte order mark, read as ISO-8859-1. Java makes it part of the first key.
@@ -46,8 +45,8 @@ pub(crate) fn has_malformed_unicode_escape(value: &str) -> bool {
 
 /// Returns each key with its last value, or with the error of its first malformed value. Keys are
 /// decoded lossily.
-fn parse(bytes: &[u8]) -> SortedMap<String, Result<String, MalformedEscape>> {
-    let mut entries = SortedMap::new();
+fn parse(bytes: &[u8]) -> BTreeMap<String, Result<String, MalformedEscape>> {
+    let mut entries = BTreeMap::new();
     let text: String = bytes.iter().map(|byte| char::from(*byte)).collect();
     let text = text.replace("\r\n", "\n");
     let mut lines = text.split(['\n', '\r']);

@@ -4,7 +4,6 @@
 //! Only unredacted reports contain the checksums, because the checksum of a short file would let a
 //! redacted name in that file be found by brute force.
 
-use crate::collections::SortedMap;
 use crate::decode::hex;
 use crate::decode::num::{u64_of, usize_of};
 use crate::model::Progress;
@@ -14,6 +13,7 @@ use crate::store::spliced::FileSlice;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 /// An input file with its length and checksum.
@@ -84,7 +84,7 @@ struct FileHasher {
     leading_zeros: u64,
     /// The state of the hash, unless all of the current file's bytes so far are deferred.
     state: Option<Sha256>,
-    checksums_of_zeros: SortedMap<u64, String>,
+    checksums_of_zeros: BTreeMap<u64, String>,
 }
 
 impl FileHasher {

@@ -2,7 +2,6 @@
 
 use super::{BrokerList, OpenedStore, server_log};
 use crate::broker::{BrokerModel, RecoveryOptions};
-use crate::collections::Order;
 
 use crate::facts;
 use crate::model::{Fact, Finding, Progress, Severity, ids};
@@ -158,7 +157,7 @@ impl LogReader<'_> {
     ) -> Result<(), ReadError> {
         let files = input.files().filter(|(path, _)| may_be_log(path));
         let mut files = Vec::from_iter(files.map(|file| (server_log::rotation_of(file.0), file)));
-        files.order_by_cached_key(|((log, age), _)| (log.clone(), Reverse(age.clone())));
+        files.sort_by_cached_key(|((log, age), _)| (log.clone(), Reverse(age.clone())));
         let sizes = files.iter().map(|(_, (_, file))| file.size());
         let (mut bytes, of) = (0u64, sizes.fold(0, u64::saturating_add));
         for ((log, _), (path, file)) in files {

@@ -2,7 +2,6 @@
 
 use super::{BrokerList, OpenedStore, owners};
 use crate::broker::RecoveryOptions;
-use crate::collections::Order;
 use crate::facts;
 use crate::model::{Fact, Finding, Scope, Severity, ids};
 use crate::store::host::{DirectoryRole, HostDirectory, ListedHost, MisplacedLog};
@@ -36,7 +35,7 @@ impl BrokerList<'_> {
             return self.open_default_store(input, found, options, findings);
         }
         let main = main.cloned().unwrap_or_else(|| StorePath::new("(absent)"));
-        folders.order();
+        folders.sort();
         let mut opened = if folders.len() > 1 {
             self.open_multi_folder_store(&input, &main, &folders, options, findings)
         } else {

@@ -37,7 +37,6 @@ pub use settings_file::NEARBY_SETTINGS;
 use crate::broker::{BadRequest, BrokerConf, BrokerModel, InstalledVersion, RecoveryOptions};
 use crate::capsule::open::Capsule;
 use crate::capsule::{self, Manifest};
-use crate::collections::Order;
 use crate::course::lesson::{self, Lesson};
 use crate::decode::num::usize_of;
 use crate::decode::text;
@@ -395,7 +394,7 @@ impl<'b> BrokerList<'b> {
             .iter()
             .map(|broker| broker.server_log_file_name())
             .collect();
-        names.order_by_cached_key(|name| {
+        names.sort_by_cached_key(|name| {
             likeliest.is_none_or(|broker| broker.server_log_file_name() != *name)
         });
         let mut names = names.into_iter();
@@ -411,7 +410,7 @@ impl<'b> BrokerList<'b> {
                 self.is_store(input, folder) && !self.only_mirrors_a_store(input, folder)
             })
             .collect();
-        folders.order_by_cached_key(|folder| (folder.as_str().split('/').count(), folder.clone()));
+        folders.sort_by_cached_key(|folder| (folder.as_str().split('/').count(), folder.clone()));
         folders
     }
 

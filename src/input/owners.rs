@@ -4,12 +4,11 @@
 //! user, other than root, who owns most of the files that the broker writes.
 
 use crate::broker::{BrokerModel, BrokerUnixUser, RecoveryOptions, RequiredFileAccess};
-use crate::collections::SortedMap;
 use crate::facts;
 use crate::model::{Fact, Finding, Location, Severity, ids};
 use crate::store::access::Ownership;
 use crate::store::{Store, StorePath};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::iter::successors;
 
 const ROOT: u32 = 0;
@@ -260,7 +259,7 @@ fn infer_broker_gid(user: BrokerUnixUser, files: impl Iterator<Item = Ownership>
 }
 
 fn infer_broker_uid_and_gid(files: impl Iterator<Item = Ownership>) -> Option<(u32, u32)> {
-    let mut counts: SortedMap<(u32, u32), usize> = SortedMap::new();
+    let mut counts: BTreeMap<(u32, u32), usize> = BTreeMap::new();
     for file in files {
         let count = counts.entry((file.uid, file.gid)).or_default();
         *count = count.saturating_add(1);

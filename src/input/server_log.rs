@@ -1,6 +1,5 @@
 //! Finds the broker's own log among the input files, with its rotated and gzipped predecessors.
 
-use crate::collections::Order;
 use crate::decode::text;
 use crate::facts;
 use crate::model::{Finding, Severity, ids};
@@ -55,7 +54,7 @@ fn log_files_newest_first<'s>(
         .files()
         .filter_map(|(path, file)| Some((rotation_age(path.name(), name)?, path, file)))
         .collect();
-    files.order_by_cached_key(|(age, ..)| age.clone());
+    files.sort_by_cached_key(|(age, ..)| age.clone());
     // Keep only one broker's logs, because the input may hold several. RocketMQ moves its rotated
     // logs into the subdirectory `otherdays`.
     let Some((_, newest_path, _)) = files.first() else {

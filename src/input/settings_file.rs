@@ -6,7 +6,6 @@
 use super::installation::{JAR_FOLDERS, installed_version, is_jar_of_a_broker};
 use crate::broker::identity::SettingsEvidence;
 use crate::broker::{BrokerConf, BrokerModel, InstalledVersion};
-use crate::collections::Order;
 use crate::facts;
 use crate::model::{Fact, Finding, Severity, ids};
 use crate::store::failed_reads::FailedReads;
@@ -123,7 +122,7 @@ impl SettingsSearch<'_> {
         }
         // Among files that fit equally well, prefer a master's. A slave can fetch lost messages
         // again, so mistaking a master for a slave would understate the loss.
-        candidates.order_by_cached_key(|file| (file.rank(), file.evidence.is_slave));
+        candidates.sort_by_cached_key(|file| (file.rank(), file.evidence.is_slave));
         let best = candidates.first();
         FoundSettings {
             conf: best.map(|best| best.conf.clone()),

@@ -10,11 +10,10 @@ use super::open::cluster_image::ClusterImage;
 use super::open::directories::read_offset_checkpoint;
 use super::startup::batches::{BatchReader, read_small_file};
 use super::startup::none_if_thrown;
-use crate::collections::SortedMap;
 use crate::kafka::topics;
 use crate::store::{ReadError, Store, StorePath};
 use std::cell::OnceCell;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Twice the default of `replica.high.watermark.checkpoint.interval.ms`. A partition that has
 /// existed for this long is in that checkpoint.
@@ -221,7 +220,7 @@ pub(crate) fn recently_deleted_partitions(store: &Store) -> BTreeSet<StorePath> 
 }
 
 /// Returns the high watermark of each partition that the checkpoint lists.
-pub(crate) fn checkpointed_watermarks(store: &Store) -> SortedMap<StorePath, i64> {
+pub(crate) fn checkpointed_watermarks(store: &Store) -> BTreeMap<StorePath, i64> {
     listed_offsets(store, layout::REPLICATION_OFFSETS).collect()
 }
 

@@ -55,7 +55,6 @@ use crate::broker::{
     self, BadRequest, BrokerConf, BrowseContext, LogRecordSpan, LossSearch, RecoveryOptions,
     RecoveryResult, RequiredAccessLookup,
 };
-use crate::collections::Order;
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::contents::filter::Filter;
 use crate::contents::rows::{
@@ -282,7 +281,7 @@ impl broker::StartupSimulator for Kafka {
         let outcome = &mut recovered.outcome;
         let stalled = analysis::value_or_end_unreadable(stalled, &mut outcome.end);
         outcome.findings.extend(stalled);
-        outcome.findings.order_by_key(|finding| finding.severity);
+        outcome.findings.sort_by_key(|finding| finding.severity);
         recovered.outcome.findings.splice(0..0, version_findings);
         analysis::metadata::end_at_unusable_metadata(&mut recovered.outcome);
         if let Some(at) = options.at.filter(|_| recovered.outcome.end.is_loaded()) {

@@ -6,7 +6,6 @@
 pub mod faults;
 
 use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
-use crate::collections::SortedMap;
 use crate::evidence::Evidence;
 use crate::input;
 use crate::model::edit::{self, Edit};
@@ -18,6 +17,7 @@ use crate::model::{Outcome, Progress};
 use crate::operations;
 use crate::store::{ReadError, Store};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::fmt;
 use std::rc::Rc;
 
@@ -153,7 +153,7 @@ pub(crate) fn other_release_groups(
 }
 
 /// Startups on one store, by the option that selects their version.
-pub(crate) type StartupsByVersion = SortedMap<String, Rc<RecoveryResult>>;
+pub(crate) type StartupsByVersion = BTreeMap<String, Rc<RecoveryResult>>;
 
 /// The results under the other versions that could have written a store's files.
 #[derive(Default)]

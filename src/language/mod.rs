@@ -203,8 +203,7 @@ fn find_in_tables(mut parts: impl Iterator<Item = TextTable>, key: &str) -> Opti
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::collections::SortedSet;
-    use std::collections::BTreeMap;
+    use std::collections::{BTreeMap, BTreeSet};
 
     #[test]
     fn the_two_texts_of_a_key_have_the_same_slots() {
@@ -212,7 +211,7 @@ mod tests {
         // A short form is a part of another text, and the languages may divide that differently.
         let texts = Language::English.texts();
         for (key, english) in texts.filter(|(key, _)| !key.starts_with(tables::SHORT_PREFIX)) {
-            let slots = |text| sentence::slots(text).into_iter().collect::<SortedSet<_>>();
+            let slots = |text| sentence::slots(text).into_iter().collect::<BTreeSet<_>>();
             assert_eq!(slots(english), slots(chinese[key]), "slots of {key}");
         }
     }

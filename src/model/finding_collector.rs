@@ -1,9 +1,9 @@
 //! Collects the findings of a check, with a limit on how many of each kind are listed.
 
 use super::{Facts, Finding, Location, Scope, Severity};
-use crate::collections::SortedMap;
 use crate::facts;
 use crate::model::ids;
+use std::collections::BTreeMap;
 
 /// The number of findings of one kind that are listed. Any others are only counted, in one extra
 /// finding.
@@ -14,7 +14,7 @@ const MAX_LISTED: u64 = 100;
 pub struct FindingCollector {
     findings: Vec<Finding>,
     /// History is counted apart, so that it cannot crowd out a fault with the same id.
-    counts: SortedMap<(&'static str, bool), u64>,
+    counts: BTreeMap<(&'static str, bool), u64>,
     keeps_all: bool,
 }
 

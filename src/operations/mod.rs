@@ -8,7 +8,6 @@ pub(crate) use salvage::salvager_for;
 pub use salvage::{copy_layout, export_intact_messages};
 
 use crate::broker::{BadRequest, BrokerModel, RecoveryOptions, RecoveryResult};
-use crate::collections::Order;
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::evidence::Evidence;
 use crate::facts;
@@ -255,7 +254,7 @@ pub fn consumer_offsets(
     let mut positions =
         model_for(original, options).consumer_offsets(original, started, options)?;
     failed_reads::add_failed_read_findings(original, &mut positions.findings);
-    positions.findings.order_by_key(|finding| finding.severity);
+    positions.findings.sort_by_key(|finding| finding.severity);
     Ok(ConsumerOffsets {
         schema: SCHEMA.to_owned(),
         broker: Some(started.outcome.broker.clone()),
@@ -288,7 +287,7 @@ pub fn check(
         Err(error) => checked.findings.push(Finding::failed_read(error)),
     }
     failed_reads::add_failed_read_findings(store, &mut checked.findings);
-    checked.findings.order_by_key(|finding| finding.severity);
+    checked.findings.sort_by_key(|finding| finding.severity);
     Ok(checked)
 }
 
@@ -319,6 +318,6 @@ pub fn check_store_with_outcome(
         report.findings.splice(0..0, findings);
     }
     failed_reads::add_failed_read_findings(store, &mut report.findings);
-    report.findings.order_by_key(|finding| finding.severity);
+    report.findings.sort_by_key(|finding| finding.severity);
     Ok(report)
 }

@@ -3,7 +3,6 @@
 use crate::advice::Problem;
 use crate::broker::RecoveryOptions;
 use crate::broker::salvage::Salvager;
-use crate::collections::Order;
 use crate::decode::num::u64_of;
 use crate::input;
 use crate::model::result::damage::{DamageKind, MAX_BYTES_FOR_BIT};
@@ -38,7 +37,7 @@ pub(super) fn name_damage(
     };
     let faults = problems.iter_mut().filter(|it| it.cause.kind.is_damage());
     let mut faults = Vec::from_iter(faults);
-    faults.order_by_key(|fault| Reverse(fault.lost_as_it_is()));
+    faults.sort_by_key(|fault| Reverse(fault.lost_as_it_is()));
     for fault in faults.into_iter().take(MAX_NAMED_FAULTS) {
         if let Some(Location { file, offset, .. }) = fault.places.first() {
             fault.cause.damage = diagnose(salvager, store, outcome, file, *offset)

@@ -1,7 +1,6 @@
 //! Orders plans by the harm that they do to applications. It drops unsafe plans, and those that
 //! another plan matches or beats in every respect.
 
-use crate::collections::Order;
 use crate::model::harm::Harm;
 use crate::model::ids;
 use crate::model::result::plan::{ExpectedPlanResult, Plan, STARTS_ONCE};
@@ -96,7 +95,7 @@ pub(super) fn is_displaced_by(plan: &Plan, earlier: &Plan) -> bool {
 /// Returns the plans worth offering, best first. `unrepaired` is always included, as the last one.
 pub(super) fn rank_plans(unrepaired: Plan, mut repairs: Vec<Plan>) -> Vec<Plan> {
     repairs.retain(|plan| is_worth_offering(plan, &unrepaired));
-    repairs.order_by_cached_key(preference);
+    repairs.sort_by_cached_key(preference);
     let mut offered: Vec<Plan> = Vec::new();
     for plan in repairs {
         if !offered.iter().any(|better| dominates(better, &plan)) {

@@ -5,13 +5,13 @@
 //! The rule therefore looks at the steps themselves.
 
 use crate::broker::{BrokerModel, Expendable, MessageTally, RecoveryOptions};
-use crate::collections::SortedSet;
 use crate::facts;
 use crate::model::edit::Edit;
 use crate::model::result::plan::Repair;
 use crate::model::{Finding, Location, Severity, ids};
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 /// Judges the repairs that are proposed for one store.
@@ -41,7 +41,7 @@ impl Safeguard<'_> {
         if let Some(finding) = self.broker.objection_to(self.store, self.options, repair)? {
             return Ok(Some(finding));
         }
-        let mut moved = SortedSet::new();
+        let mut moved = BTreeSet::new();
         for edit in &repair.edits {
             let (target, from) = match edit {
                 Edit::Delete { path } | Edit::Create { path, .. } => (path, 0),

@@ -9,7 +9,6 @@ use super::safeguard::Safeguard;
 use crate::advice::problems::{LossTally, StartupProblems};
 use crate::broker::advisor::{SimulatedStartup, StartupImpact};
 use crate::broker::{BrokerModel, RecoveryOptions, RecoveryResult};
-use crate::collections::SortedSet;
 use crate::lab::{SimulationError, options_with_setting_edits};
 use crate::model::edit::{self, Edit};
 use crate::model::replay::trace::{LogLevel, LogLine};
@@ -572,7 +571,7 @@ fn first_distinct_log_warnings(outcome: &Outcome) -> Vec<LogLine> {
     let lines = outcome.trace.steps.iter().flat_map(|step| &step.log);
     // Lines of one kind differ only in their numbers.
     let kind = |line: &LogLine| line.text.replace(|c: char| c.is_ascii_digit(), "");
-    let mut seen_kinds = SortedSet::new();
+    let mut seen_kinds = BTreeSet::new();
     lines
         .filter(|line| line.level != LogLevel::Info && seen_kinds.insert(kind(line)))
         .take(MAX_WARNINGS)

@@ -5,7 +5,6 @@ use super::document::{
     ColumnKey, Document, MAX_ROWS, count_cell, join_sentences, monospace, optional_count_cell,
 };
 use super::{ReportContext, consequences};
-use crate::collections::{Order, SortedMap};
 use crate::evidence::inputs;
 use crate::facts;
 use crate::language::{Language, Sentence, keys, numbers};
@@ -19,6 +18,7 @@ use crate::view_model::compare::side_by_side;
 use crate::view_model::layout::map_table::fate_id;
 use crate::view_model::layout::selection;
 use crate::view_model::{Tone, text};
+use std::collections::BTreeMap;
 
 const MAX_VERSION_ROWS: usize = 10;
 /// This many findings of one kind share a row, which names the first places.
@@ -57,7 +57,7 @@ pub(super) fn write_appendix(report: &ReportContext<'_>, document: &mut Document
 
 /// Returns the rows of the findings, the most severe first. Repeated findings share a row.
 fn finding_rows(mut findings: Vec<&Finding>, language: Language) -> Vec<[Sentence; 3]> {
-    findings.order_by_key(|finding| finding.severity);
+    findings.sort_by_key(|finding| finding.severity);
     let mut groups: Vec<Vec<&Finding>> = Vec::new();
     for finding in findings {
         let is_alike = |other: &&Finding| {
@@ -196,7 +196,7 @@ fn decisive_step_rows(report: &ReportContext<'_>) -> Vec<[Sentence; 4]> {
         step.phase != Phase::Shutdown
             && (step.number == deciding || steps::tone(outcome, step) != Tone::Plain)
     };
-    let mut steps_by_rule: SortedMap<&str, Vec<&Step>> = SortedMap::new();
+    let mut steps_by_rule: BTreeMap<&str, Vec<&Step>> = BTreeMap::new();
     for step in outcome.trace.steps.iter().filter(is_decisive) {
         steps_by_rule.entry(&step.rule).or_default().push(step);
     }
@@ -209,7 +209,7 @@ fn decisive_step_rows(report: &ReportContext<'_>) -> Vec<[Sentence; 4]> {
             }
         }
     }
-    rows.order_by_key(|(number, _)| *number);
+    rows.sort_by_key(|(number, _)| *number);
     rows.into_iter().map(|(_, row)| row).collect()
 }
 
@@ -323,7 +323,7 @@ fn write_changed_files(report: &ReportContext<'_>, document: &mut Document) {
         .iter()
         .filter(|file| !matches!(file.fate, Fate::Kept | Fate::Ignored))
         .collect();
-    files.order_by_cached_key(|file| {
+    files.sort_by_cached_key(|file| {
         let is_log = file.is_log_file();
         // `false` sorts first.
         (file.fate != Fate::Refused, !is_log, file.fate != Fate::Cut)

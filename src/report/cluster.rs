@@ -8,7 +8,6 @@ use super::first_page::{
 use super::picture::{WIDTH, svg_file};
 use super::saved_picture::caption;
 use super::{Format, ReportOptions, html, markdown};
-use crate::collections::{Order, SortedSet};
 use crate::contents::node_report::{NodeStep, Translations};
 use crate::contents::replicas::ReplicaComparison;
 use crate::evidence::aliases::Aliases;
@@ -21,6 +20,7 @@ use crate::view_model::cluster::words::{ClusterWords, NODE_PLACEHOLDER, invocati
 use crate::view_model::summary::{Invocation, Summary};
 use crate::view_model::{compare, diagram};
 use serde_json::json;
+use std::collections::BTreeSet;
 
 /// Renders the report of all nodes of a comparison.
 pub fn cluster_report(mut comparison: ReplicaComparison, options: &ReportOptions) -> String {
@@ -58,7 +58,7 @@ fn redact(comparison: &mut ReplicaComparison) {
         .iter()
         .flat_map(|node| &node.report.problems);
     let mut sentences: Vec<_> = problems.map(|problem| problem.sentence.clone()).collect();
-    sentences.order();
+    sentences.sort();
     for (number, node) in (1..).zip(&mut comparison.nodes) {
         node.name = format!("node-{number}");
         for problem in &mut node.report.problems {
@@ -152,7 +152,7 @@ fn metadata(
     let language = options.language;
     let names: Vec<_> = comparison.nodes.iter().map(|node| &*node.name).collect();
     let reports = comparison.nodes.iter().map(|node| &node.report);
-    let releases: SortedSet<_> = reports.filter_map(|it| it.release.as_deref()).collect();
+    let releases: BTreeSet<_> = reports.filter_map(|it| it.release.as_deref()).collect();
     let releases = releases.into_iter().collect::<Vec<_>>().join(", ");
     let lines = [
         (

@@ -3,7 +3,6 @@
 
 use super::ReportContext;
 use super::document::{ColumnKey, Document, MAX_ROWS, count_cell, join_sentences, monospace};
-use crate::collections::Order;
 use crate::contents::consumer_offsets::{ConsumerOffsets, GroupProgress};
 use crate::contents::loss_table::LostTopic;
 use crate::facts;
@@ -128,10 +127,10 @@ fn kinds_of_findings(offsets: &ConsumerOffsets, language: Language) -> Vec<Vec<&
     let (incidents, mut untitled) = consumer_offsets::incidents(offsets, language);
     let mut kinds = Vec::from_iter(incidents.into_iter().map(|it| it.findings));
     untitled.retain(|it| !it.history && matches!(it.scopes.first(), Some(Scope::Group { .. })));
-    untitled.order_by(|one, other| one.id.cmp(&other.id));
+    untitled.sort_by(|one, other| one.id.cmp(&other.id));
     kinds.extend((untitled.chunk_by(|one, other| one.id == other.id)).map(<[_]>::to_vec));
     for kind in kinds.iter_mut().filter(|it| it.iter().all(|it| it.history)) {
-        kind.order_by_key(|it| (it.is_item(), Reverse(message_count(it))));
+        kind.sort_by_key(|it| (it.is_item(), Reverse(message_count(it))));
     }
     kinds
 }

@@ -3,7 +3,6 @@
 use super::document::{Block, ColumnKey, Document, count_cell, join_sentences};
 use super::picture::{figure_tracks, result_diagram};
 use super::{ReportContext, ReportOptions, consequences};
-use crate::collections::Order;
 use crate::contents::loss_table::LostTopic;
 use crate::facts;
 use crate::language::{Sentence, keys, numbers};
@@ -370,7 +369,7 @@ pub(super) fn warnings(report: &ReportContext<'_>) -> Vec<Sentence> {
     // more than what recovery itself does.
     let mut warnings: Vec<_> = report.summary.warnings.iter().collect();
     warnings.retain(|warning| !warning.finding.is(FindingRole::Workload));
-    warnings.order_by_cached_key(|warning| !warning.finding.is_later());
+    warnings.sort_by_cached_key(|warning| !warning.finding.is_later());
     let incident = &report.incident;
     if incident.redeliveries.is_some() {
         // The total replaces the counts of each kind, which hold only without the steps.

@@ -40,8 +40,6 @@ pub use cluster::cluster_report;
 pub use picture::Figure;
 
 use crate::advice::Diagnosis;
-use crate::collections::Order;
-use crate::collections::SortedSet;
 use crate::contents::log_records::{LogWindow, WindowRequest};
 use crate::contents::loss_table::{LostTopic, LostTopics};
 use crate::contents::repaired::RepairedStartup;
@@ -63,6 +61,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::cell::LazyCell;
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
 /// The file format of a report.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -197,7 +196,7 @@ fn remove_unused_inputs(evidence: &mut Evidence) {
     let Some(input_files) = &mut evidence.inputs else {
         return;
     };
-    let used_paths: SortedSet<&StorePath> = evidence
+    let used_paths: BTreeSet<&StorePath> = evidence
         .outcome
         .files
         .iter()
@@ -288,7 +287,7 @@ impl<'r> ReportContext<'r> {
         let (summary, incident) = diagnosed.incident(&evidence.first_hour, options.language);
         let mut lost_topics = evidence.lost_topics.clone().unwrap_or_else(from_rows);
         // A cause lists equal losses by name, and aliases have another order than the real names.
-        lost_topics.order_by_cached_key(|it| (Reverse(it.lost), it.topic.clone()));
+        lost_topics.sort_by_cached_key(|it| (Reverse(it.lost), it.topic.clone()));
         Self {
             language: options.language,
             evidence,

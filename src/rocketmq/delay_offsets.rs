@@ -20,7 +20,6 @@ use super::release::{Release, SupportedRelease};
 use super::startup::metadata::config;
 use super::startup::record::delay_levels::DelayLevels;
 use crate::broker::RecoveryResult;
-use crate::collections::SortedMap;
 use crate::contents::consumer_offsets::LogEnds;
 use crate::decode::num::pos_of;
 use crate::facts;
@@ -249,7 +248,7 @@ pub(super) fn corrected_file(
     // The store records a failed read, which is reported as a finding of its own.
     let stored_offsets = config::read_delay_queue_offsets(store, release).ok()?;
     // The file is keyed by delay level, which is one more than the queue id.
-    let mut offsets_by_level: SortedMap<i64, i64> = stored_offsets
+    let mut offsets_by_level: BTreeMap<i64, i64> = stored_offsets
         .into_iter()
         .map(|(queue_id, offset)| (i64::from(queue_id).saturating_add(1), offset))
         .collect();

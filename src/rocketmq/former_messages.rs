@@ -12,7 +12,6 @@ use super::history::{History, first_entries};
 use super::ids;
 use super::records;
 use super::release::SupportedRelease;
-use crate::collections::SortedMap;
 use crate::facts;
 use crate::model::{Fact, Finding, Location, Scope, Severity};
 use crate::store::{ReadError, ReadWindow, Store};
@@ -22,7 +21,7 @@ use std::collections::BTreeMap;
 #[derive(Default)]
 pub(crate) struct Generation {
     /// The log offset of each queue's message 0, or `None` if its files no longer have that entry.
-    starts: SortedMap<String, Option<i64>>,
+    starts: BTreeMap<String, Option<i64>>,
 }
 
 impl Generation {
@@ -66,13 +65,13 @@ pub(crate) struct QueueEvidence {
 pub(crate) struct FormerMessages<'s> {
     store: &'s Store,
     pub history: History,
-    generations: SortedMap<String, Generation>,
+    generations: BTreeMap<String, Generation>,
     /// For each topic that is known to have begun again, the log offset at which one queue did.
     restarts: BTreeMap<String, i64>,
     /// Whether the first entry of each queue that was examined points to its message 0.
-    examined: SortedMap<QueueKey, bool>,
+    examined: BTreeMap<QueueKey, bool>,
     /// The number of messages before each restart, and the store time of the last.
-    before_restart: SortedMap<QueueKey, (u64, i64)>,
+    before_restart: BTreeMap<QueueKey, (u64, i64)>,
 }
 
 impl<'s> FormerMessages<'s> {
@@ -80,10 +79,10 @@ impl<'s> FormerMessages<'s> {
         Ok(Self {
             store,
             history: History::read(store, release)?,
-            generations: SortedMap::new(),
+            generations: BTreeMap::new(),
             restarts: BTreeMap::new(),
-            examined: SortedMap::new(),
-            before_restart: SortedMap::new(),
+            examined: BTreeMap::new(),
+            before_restart: BTreeMap::new(),
         })
     }
 

@@ -10,12 +10,11 @@ use super::format::{fastjson, layout, topics};
 use super::release::SupportedRelease;
 use super::startup::metadata::config::{self, LoadedConfig};
 use crate::broker::RecoveryOptions;
-use crate::collections::{SortedMap, SortedSet};
 use crate::decode::Cursor;
 use crate::decode::num::long_len;
 use crate::rocketmq::options::is_role_unknown;
 use crate::store::{ReadError, Store, StorePath, read_at_most};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A send that the broker had already accepted can be stored just after a change.
 const IN_FLIGHT_MS: i64 = 100;
@@ -24,7 +23,7 @@ const IN_FLIGHT_MS: i64 = 100;
 #[derive(Default)]
 pub(crate) struct History {
     /// The number of queues that producers write to, by topic.
-    topics: Option<SortedMap<String, i32>>,
+    topics: Option<BTreeMap<String, i32>>,
     last_change_ms: Option<i64>,
     /// An upper bound on the changes other than the creation of the present topics.
     other_changes: Option<i64>,
@@ -126,7 +125,7 @@ impl History {
 }
 
 /// Deleting a topic in 4.x leaves its folder, but none of its files.
-fn topics_with_queue_files(store: &Store) -> SortedSet<&str> {
+fn topics_with_queue_files(store: &Store) -> BTreeSet<&str> {
     let dir = layout::consume_queue_dir();
     store
         .files()

@@ -16,13 +16,12 @@ use super::release::Release;
 use super::startup::metadata::config;
 use super::startup::rocksdb_store::rocksdb_queues;
 use crate::broker::advisor::SimulatedStartup;
-use crate::collections::SortedSet;
 use crate::decode::num::pos_of;
 use crate::facts;
 use crate::model::{Fact, Finding, Scope, Severity};
 use crate::rocketmq::ids;
 use crate::store::{ReadError, Store};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The queues of the input that restart at offset 0.
 #[derive(Default)]
@@ -147,7 +146,7 @@ fn committed_queues_without_files(
     if store.has_loose_queues || log_start == 0 {
         return Ok(highest_offsets);
     }
-    let queues_with_files: SortedSet<QueueKey> = losses::queue_files(store)
+    let queues_with_files: BTreeSet<QueueKey> = losses::queue_files(store)
         .into_iter()
         .map(|(_, queue, _)| queue)
         .collect();
@@ -178,7 +177,7 @@ fn committed_queues_without_files(
     let has_deletions =
         History::of(store, &config_files, release.known).allows_deletion_after(None);
     let topics = highest_offsets.keys().filter(|_| has_deletions);
-    for topic in SortedSet::from_iter(topics.map(|queue| queue.topic.clone())) {
+    for topic in BTreeSet::from_iter(topics.map(|queue| queue.topic.clone())) {
         if Generation::read(store, &topic)?.start() >= Some(log_start) {
             highest_offsets.retain(|queue, _| queue.topic != topic);
         }

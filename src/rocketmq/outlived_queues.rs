@@ -10,17 +10,17 @@ use super::format::layout::{self, QueueKey};
 use super::format::{message, topics};
 use super::history::History;
 use super::options::Settings;
-use crate::collections::SortedMap;
 use crate::decode::num::long_of;
 use crate::decode::{Cursor, java};
 use crate::store::{ReadError, Store, StorePath};
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// The queues of an input store, as far as they were asked about.
 pub(crate) struct OutlivedQueues<'s> {
     /// `None` if the node is a master, or if no topic was ever deleted.
     store: Option<&'s Store>,
-    last_found: SortedMap<QueueKey, QueueEnd>,
+    last_found: BTreeMap<QueueKey, QueueEnd>,
 }
 
 /// Where a queue ended while a range of the log was written.
@@ -35,7 +35,7 @@ impl<'s> OutlivedQueues<'s> {
         let is_possible = settings.may_be_follower && history.allows_deletion_after(None);
         Self {
             store: is_possible.then_some(store),
-            last_found: SortedMap::new(),
+            last_found: BTreeMap::new(),
         }
     }
 

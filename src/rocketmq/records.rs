@@ -10,7 +10,6 @@
 //!
 //! The contents of such a record may still be damaged.
 
-use crate::collections::Order;
 use crate::decode::crc::rocketmq_crc32;
 use crate::decode::num::{long_of, pos_of, u32_bits, u64_of, usize_of};
 use crate::decode::{Cursor, CursorError};
@@ -323,7 +322,7 @@ pub fn commit_log_files(store: &Store) -> Vec<(i64, StorePath)> {
         _ => None,
     });
     let mut files: Vec<_> = starts.collect();
-    files.order();
+    files.sort();
     files
 }
 

@@ -23,10 +23,10 @@ pub mod table;
 pub mod varint;
 pub mod write_ahead;
 
-use crate::collections::SortedMap;
 use crate::store::{ReadError, Store, StorePath};
 use entries::MergedEntries;
 use manifest::{Manifest, TableSessions};
+use std::collections::BTreeMap;
 use std::rc::Rc;
 use table::Table;
 use write_ahead::{Memtable, WalRecoveryMode};
@@ -109,7 +109,7 @@ pub struct OpenOptions<'a> {
 /// memory.
 #[derive(Default)]
 pub struct Database {
-    families: SortedMap<String, ColumnFamily>,
+    families: BTreeMap<String, ColumnFamily>,
     skipped_log: Option<StorePath>,
 }
 
@@ -126,7 +126,7 @@ impl Database {
     pub fn open(store: &Store, folder: &StorePath, how: OpenOptions<'_>) -> DatabaseResult<Self> {
         let mut sessions = TableSessions::new();
         let manifest = Manifest::read_with_sessions(store, folder, &mut sessions)?;
-        let mut families = SortedMap::new();
+        let mut families = BTreeMap::new();
         let (mut memtables, skipped_log) =
             write_ahead::replay_and_find_gap(store, folder, &manifest, how.replay)?;
         for (id, family) in manifest.families {

@@ -2,9 +2,9 @@
 
 use super::search::{Fragment, SearchText};
 use super::{LogEvent, RecoveryLogMarkers};
-use crate::collections::SortedSet;
 use crate::model::{Fact, Facts, Rule};
 use aho_corasick::AhoCorasick;
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 /// A wording with fewer letters could occur in any program's log.
@@ -75,7 +75,7 @@ pub(crate) struct LineContext<'c> {
     pub facts: &'c Facts,
     /// The id of the previous known line about the same partition or directory.
     pub previous: Option<&'static str>,
-    pub seen: &'c SortedSet<&'static str>,
+    pub seen: &'c BTreeSet<&'static str>,
     pub is_after_host_error: bool,
     pub has_exception: bool,
     pub root_exception: Option<&'c str>,
@@ -368,7 +368,7 @@ impl KnownLines {
 
     /// Returns the lines that occur in `text`, in the order of the catalog.
     pub(super) fn find(&self, text: &SearchText<'_>) -> Vec<LineMatch<'_>> {
-        let mut candidates = SortedSet::<(usize, usize)>::new();
+        let mut candidates = BTreeSet::<(usize, usize)>::new();
         match &self.keywords {
             Some(keywords) => {
                 let found = keywords.find_overlapping_iter(&text.compact);

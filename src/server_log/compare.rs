@@ -4,11 +4,11 @@
 
 use super::layout::{self, ParsedLine};
 use super::template::{self, LineMatchTolerance};
-use crate::collections::{Order, SortedMap};
 use crate::model::Outcome;
 use crate::model::replay::fact::{Fact, Facts};
 use crate::model::replay::trace::LogLine;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// A pattern for log lines that report that data was truncated, deleted or moved. The text
 /// `own-log.<id>` explains such a line.
@@ -77,7 +77,7 @@ impl ServerLogCheck {
     }
 
     fn sort_differences_first(&mut self) {
-        self.lines.order_by_key(|line| match line.says {
+        self.lines.sort_by_key(|line| match line.says {
             LineMatch::Other { .. } | LineMatch::Alone => 0,
             LineMatch::Before { .. } => 1,
             LineMatch::Same { .. } => 2,
@@ -149,8 +149,8 @@ pub fn compare_server_log(
 }
 
 /// Groups the lines that `outcome` predicts by their [`template::template_key`].
-fn expected_lines_by_template(outcome: &Outcome) -> SortedMap<String, Vec<ExpectedLine<'_>>> {
-    let mut by_template = SortedMap::<_, Vec<_>>::new();
+fn expected_lines_by_template(outcome: &Outcome) -> BTreeMap<String, Vec<ExpectedLine<'_>>> {
+    let mut by_template = BTreeMap::<_, Vec<_>>::new();
     for step in &outcome.trace.steps {
         for line in &step.log {
             let key = template::template_key(&line.text);

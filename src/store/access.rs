@@ -1,7 +1,7 @@
 //! The owners and modes of files and folders, on hosts that report them.
 
 use super::StorePath;
-use crate::collections::SortedMap;
+use std::collections::BTreeMap;
 
 /// The owner, group and permissions of one path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,7 +49,7 @@ impl Ownership {
 /// so most stores need one entry.
 #[derive(Clone, Default)]
 pub(crate) struct OwnershipMap {
-    differing: SortedMap<StorePath, Ownership>,
+    differing: BTreeMap<StorePath, Ownership>,
     /// True if the user who runs storescope has no write permission on the store's top folder.
     pub is_read_only_here: bool,
     /// True if an archiver may have overwritten the owners and modes. Nothing should then be

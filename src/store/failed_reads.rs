@@ -6,9 +6,9 @@
 
 use super::stripes::{ScanTask, StripeResults};
 use super::{ReadAt, ReadError, Store, StorePath};
-use crate::collections::SortedMap;
 use crate::decode::num::u64_of;
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 /// The failed reads of one opened input. Every store that is derived from it shares them.
@@ -18,7 +18,7 @@ pub(crate) struct FailedReads(Rc<RefCell<Failures>>);
 #[derive(Default)]
 struct Failures {
     /// The failure at the lowest offset of each file, by the file's path in the input.
-    by_file: SortedMap<StorePath, ReadError>,
+    by_file: BTreeMap<StorePath, ReadError>,
     count: u64,
     latest: Option<ReadError>,
 }

@@ -35,7 +35,6 @@ pub(crate) use scratch::{ScratchFile, TEMP_FILE, TempFileFactory};
 pub use surroundings::NearbyFiles;
 pub use window::{PAGE, ReadWindow};
 
-use crate::collections::{Order, SortedMap};
 use serde::{Deserialize, Serialize};
 use std::any::Any;
 use std::cmp::Ordering;
@@ -165,7 +164,7 @@ pub struct Store {
     files: BTreeMap<StorePath, Rc<dyn ReadAt>>,
     dirs: BTreeSet<StorePath>,
     /// The paths at which files may be missing from the listing, each with its error.
-    unlisted: SortedMap<StorePath, ReadError>,
+    unlisted: BTreeMap<StorePath, ReadError>,
     /// Precomputed analysis results for exactly these files. A saved analysis omits most file
     /// contents, so its results cannot be recomputed.
     attachment: Option<Rc<dyn Any>>,
@@ -464,7 +463,7 @@ impl Store {
         let dirs = direct_children(dir, self.dirs.range(&first..))
             .map(|name| DirEntry { name, is_dir: true });
         let mut entries: Vec<DirEntry> = files.chain(dirs).collect();
-        entries.order();
+        entries.sort();
         Some(entries)
     }
 

@@ -13,7 +13,6 @@ use super::compressed_page::CompressedPage;
 use super::stripes::{RecordTotals, ScanTask, StripeResults, TotalsKind, VerifiedRecordRange};
 use super::written_page::{Page, RecentlyDecompressedPages};
 use super::{DiskUsage, ReadAt, ReadError, ReadWindow, Store, StorePath, read_range};
-use crate::collections::SortedMap;
 use crate::decode::num::{distance, u64_of, usize_of};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -308,7 +307,7 @@ pub struct Overlay {
     name: String,
     files: Vec<OverlayFile>,
     /// Files that exist now, by path.
-    present: SortedMap<StorePath, FileNo>,
+    present: BTreeMap<StorePath, FileNo>,
     dirs: BTreeSet<StorePath>,
     disk: Option<DiskUsage>,
     failed_reads: super::failed_reads::FailedReads,

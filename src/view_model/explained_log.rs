@@ -1,6 +1,5 @@
 //! Turns the explanation of a log into sentences and JSON.
 
-use crate::collections::Order;
 use crate::facts;
 use crate::language::{Language, Sentence, TextStyle, keys};
 use crate::model::result::outcome::SCHEMA;
@@ -79,7 +78,7 @@ pub fn refusal(error: Option<&ExplainedLine>, language: Language) -> Sentence {
 /// Returns the events in the order in which to read them: causes, unknown lines, harmless lines.
 pub fn by_importance(log: &LogExplanation) -> Vec<&ExplainedLine> {
     let mut events = Vec::from_iter(&log.events);
-    events.order_by_cached_key(|event| event.rank());
+    events.sort_by_cached_key(|event| event.rank());
     events
 }
 

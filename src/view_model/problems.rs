@@ -3,7 +3,6 @@
 use super::diagram::{DiagramInput, damage};
 use super::summary::{Diagnosed, Summary, Warning};
 pub use crate::advice::check::ProblemClass;
-use crate::collections::{Order, SortedSet};
 use crate::decode::num::pos_of;
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
@@ -82,7 +81,7 @@ impl FindingsByProblem {
         let findings: Vec<_> = findings.chain(history).cloned().collect();
         let problems = diagnosis.problems_with(outcome, plans, &findings);
 
-        let mut seen = SortedSet::new();
+        let mut seen = BTreeSet::new();
         let mut is_new = |finding: &&Finding| {
             let place = finding
                 .place
@@ -125,7 +124,7 @@ impl FindingsByProblem {
             .filter(|finding| finding.severity == Severity::Info);
         let notes = by_kind(notes.filter(is_new), language).into_iter();
         others.extend(notes.filter_map(|kind| problem(kind, Vec::new(), input)));
-        others.order_by_key(|problem| problem.class);
+        others.sort_by_key(|problem| problem.class);
         Self { of_causes, others }
     }
 }

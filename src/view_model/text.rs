@@ -11,12 +11,12 @@ use super::compare::side_by_side;
 use super::results::verdict::{self, VerdictData, amounts};
 use super::results::{losses, startup_time};
 use super::summary::{edited_notice, startup_result};
-use crate::collections::SortedMap;
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
 use crate::model::result::basis::{PremiseState, Subject};
 use crate::model::result::check_report::CheckReport;
 use crate::model::{Fact, Finding, Outcome, Severity, Step};
+use std::collections::BTreeMap;
 
 /// Stores the English text in the outcome's result and findings, so that a reader of the JSON
 /// output does not have to look up text keys.
@@ -76,7 +76,7 @@ pub fn problem_lines(report: &CheckReport, language: Language) -> Vec<String> {
         Some((cause, problem.findings.len().saturating_sub(1)))
     });
     let has_bytes = |it: &Finding| it.place.as_ref().is_some_and(|place| place.length > 0);
-    let mut alike: SortedMap<&str, usize> = SortedMap::new();
+    let mut alike: BTreeMap<&str, usize> = BTreeMap::new();
     for (cause, _) in problems.clone().filter(|(cause, _)| !has_bytes(cause)) {
         let count = alike.entry(&cause.id).or_default();
         *count = count.saturating_add(1);

@@ -7,7 +7,6 @@ use super::join::{attach, position_of};
 use super::repaired::RepairedScopes;
 use super::side_effects::add_side_effects;
 use super::startup::remedy_for;
-use crate::collections::SortedSet;
 use crate::model::Scope;
 use crate::model::edit::Edit;
 use crate::model::effect::{ClaimSubject, Cure, When};
@@ -18,6 +17,7 @@ use crate::model::result::plan::Plan;
 use crate::model::result::problem::{Cause, CauseKind, Cost, Origin, Problem, Remedy};
 use crate::model::{Facts, Finding, Location, Outcome, history, ids};
 use crate::store::StorePath;
+use std::collections::BTreeSet;
 use std::mem::discriminant;
 
 /// Returns the problems of the store, and takes those of the single startups out of `plans`.
@@ -157,11 +157,11 @@ impl Combination<'_> {
         };
         let outcome = self.outcome;
         let findings = remaining.iter().flat_map(|problem| &problem.findings);
-        let left = SortedSet::from_iter(findings.map(|it| identity(outcome, it)));
+        let left = BTreeSet::from_iter(findings.map(|it| identity(outcome, it)));
         let failures = remaining
             .iter()
             .filter(|it| it.cause.kind == CauseKind::Failure);
-        let failures = SortedSet::from_iter(failures.filter_map(|it| self.find(it)));
+        let failures = BTreeSet::from_iter(failures.filter_map(|it| self.find(it)));
         let lasts = |finding: &Finding| outlasts_repairs(finding) && !plan.copies_from_replica();
         for problem in &mut self.problems {
             let remedies = &mut problem.remedies;
@@ -231,7 +231,7 @@ impl Combination<'_> {
     /// names only the first.
     fn add_files_like_rejected(&mut self, plan: &Plan) {
         let places = self.problems.iter().flat_map(|problem| &problem.places);
-        let mut named = SortedSet::from_iter(places.map(|place| place.file.clone()));
+        let mut named = BTreeSet::from_iter(places.map(|place| place.file.clone()));
         let failures = self.problems.iter_mut();
         for failure in failures.filter(|it| it.cause.kind == CauseKind::Failure) {
             let rejected = failure.places.first().map(|place| place.file.clone());

@@ -3,7 +3,6 @@
 
 use super::findings::partition_of;
 use super::tally::{LossTally, Share};
-use crate::collections::{Order, SortedMap};
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::model::Scope;
@@ -17,13 +16,14 @@ use crate::model::result::partition::PartitionFate;
 use crate::model::result::problem::{Cause, CauseKind, Cost, Problem};
 use crate::model::{Facts, Location, Outcome, Step};
 use crate::store::StorePath;
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// Returns the faults of all logs, each log's in the order of their offsets.
 pub(super) fn log_faults(outcome: &Outcome, tally: &mut LossTally) -> Vec<Problem> {
     let mut faults = Vec::new();
     let logs = logs(outcome, tally);
-    let mut files: SortedMap<&str, Vec<_>> = SortedMap::new();
+    let mut files: BTreeMap<&str, Vec<_>> = BTreeMap::new();
     for file in outcome
         .files
         .iter()
@@ -50,9 +50,9 @@ pub(super) fn log_faults(outcome: &Outcome, tally: &mut LossTally) -> Vec<Proble
 fn logs<'o>(
     outcome: &'o Outcome,
     tally: &LossTally,
-) -> SortedMap<StorePath, Option<&'o PartitionFate>> {
+) -> BTreeMap<StorePath, Option<&'o PartitionFate>> {
     let losing = tally.truncated.keys().chain(tally.destroyed.keys());
-    let mut logs = SortedMap::from_iter(losing.map(|name| (name.clone(), None)));
+    let mut logs = BTreeMap::from_iter(losing.map(|name| (name.clone(), None)));
     if !outcome.broker.has_partitions() {
         logs.insert(StorePath::new(""), None);
     }
@@ -107,7 +107,7 @@ impl<'o> Log<'o> {
             }
         }
         faults.extend(truncation);
-        faults.order_by(|one, other| one.scope.cmp(&other.scope));
+        faults.sort_by(|one, other| one.scope.cmp(&other.scope));
         faults
     }
 

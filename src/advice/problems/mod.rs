@@ -35,7 +35,6 @@ pub use intended::omit_intended_effects;
 pub(crate) use startup::StartupProblems;
 pub(crate) use tally::LossTally;
 
-use crate::collections::SortedSet;
 use crate::model::Scope;
 use crate::model::effect::Cure;
 use crate::model::finding::FindingRole;
@@ -46,6 +45,7 @@ use crate::model::result::problem::{Cause, CauseKind, Problem, Remedy};
 use crate::model::{Fact, Finding, Location, Outcome, Severity, ids};
 use crate::store::StorePath;
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
 /// Returns the problems that the assessment has recorded in `plans`. They include
 /// the findings that `outcome` has gained since, such as a read that failed.
@@ -53,7 +53,7 @@ pub(super) fn of_store(outcome: &Outcome, plans: &[Plan]) -> Vec<Problem> {
     let recorded = plans.iter().find_map(|plan| plan.problems.clone());
     let mut problems = recorded.unwrap_or_else(|| unrecorded::problems(outcome, plans));
     let known = problems.iter().flat_map(|problem| &problem.findings);
-    let mut known = SortedSet::from_iter(known.map(|it| findings::identity(outcome, it)));
+    let mut known = BTreeSet::from_iter(known.map(|it| findings::identity(outcome, it)));
     for finding in outcome
         .findings
         .iter()
@@ -74,7 +74,7 @@ pub(super) fn of_store(outcome: &Outcome, plans: &[Plan]) -> Vec<Problem> {
 /// only the assessment makes them. A hazard would count as one of the startup itself.
 pub(crate) fn findings_beyond(outcome: &Outcome, unrepaired: &Plan) -> Vec<Finding> {
     let known = outcome.findings.iter();
-    let mut known = SortedSet::from_iter(known.map(|it| findings::identity(outcome, it)));
+    let mut known = BTreeSet::from_iter(known.map(|it| findings::identity(outcome, it)));
     let remedies = unrepaired
         .problems
         .iter()

@@ -1,20 +1,20 @@
 //! Joins the scopes of a plan's repairs with the problems that they overlap.
 
 use super::findings::scope_of_file;
-use crate::collections::SortedSet;
 use crate::model::finding::FindingRole;
 use crate::model::result::plan::{Plan, Repair};
 use crate::model::result::problem::{CauseKind, Problem};
 use crate::model::{Outcome, Scope};
 use crate::store::StorePath;
+use std::collections::BTreeSet;
 use std::iter::successors;
 
 /// The parts of a store that one plan affects.
-pub(super) struct RepairedScopes(SortedSet<Scope>);
+pub(super) struct RepairedScopes(BTreeSet<Scope>);
 
 impl RepairedScopes {
     pub fn of(outcome: &Outcome, plan: &Plan) -> Self {
-        let mut scopes = SortedSet::new();
+        let mut scopes = BTreeSet::new();
         for scope in plan.remedies.iter().flat_map(Repair::scopes) {
             if let Scope::File { path } = &scope {
                 scopes.insert(scope_of_file(outcome, path));

@@ -4,7 +4,6 @@ use super::faults::{location_facts, log_faults, offset_for_text, place_of_loss};
 use super::findings::{identity, origin_of, partition_of, scope_of_file, stated_scopes};
 use super::join::{attach, hides_history_of, leaves_messages_unserved, position_of};
 use super::tally::{LossTally, Share};
-use crate::collections::{Order, SortedSet};
 use crate::facts;
 use crate::model::Scope;
 use crate::model::effect::Cure;
@@ -20,6 +19,7 @@ use crate::model::result::outcome::{EndKind, Fate};
 use crate::model::result::plan::Plan;
 use crate::model::result::problem::{Cause, CauseKind, Origin, Problem, Remedy};
 use crate::model::{Fact, Finding, Location, Outcome, Severity, Step};
+use std::collections::BTreeSet;
 
 /// The problems of one startup. Their cost `as_it_is` is that of this startup.
 pub(crate) struct StartupProblems<'s> {
@@ -46,7 +46,7 @@ impl<'s> StartupProblems<'s> {
         list.add_findings(plan, claims, open);
         // A cause names its first unserved log, which should be one that applications know.
         let mut unserved = Vec::from_iter(tally.unserved);
-        unserved.order_by_key(|(_, share)| !share.first.is_user_message());
+        unserved.sort_by_key(|(_, share)| !share.first.is_user_message());
         for ((fate, name), share) in unserved {
             list.add_unserved(fate, name, &share);
         }
@@ -75,7 +75,7 @@ impl<'s> StartupProblems<'s> {
                 && (note.has_cure(Cure::Repair) || note.is(FindingRole::OutdatedRepair))
         };
         let open: Vec<&Finding> = open.iter().filter(|it| it.is_serious()).collect();
-        let known = SortedSet::from_iter(open.iter().map(|it| identity(outcome, it)));
+        let known = BTreeSet::from_iter(open.iter().map(|it| identity(outcome, it)));
         let others = outcome
             .findings
             .iter()
@@ -85,7 +85,7 @@ impl<'s> StartupProblems<'s> {
         let mut all = Vec::from_iter(open.into_iter().map(|finding| (finding, true)));
         all.extend(others.map(|finding| (finding, finding.blocks_startup())));
         // A finding can only follow from one that is already there.
-        all.order_by_key(|(finding, _)| {
+        all.sort_by_key(|(finding, _)| {
             finding.is(FindingRole::UnknownToMetadata)
                 || finding.is(FindingRole::FollowsLoss)
                 || origin_of(finding) == Origin::Crash

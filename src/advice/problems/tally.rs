@@ -1,11 +1,11 @@
 //! Sorts the lost messages of one startup by what loses them, in bounded memory.
 
-use crate::collections::SortedMap;
 use crate::decode::num::long_of;
 use crate::model::result::destruction::DestructionRules;
 use crate::model::result::losses::{Loss, LossFate, Slot};
 use crate::model::result::problem::Cost;
 use crate::store::StorePath;
+use std::collections::BTreeMap;
 use std::ops::Range;
 use std::rc::Rc;
 
@@ -16,11 +16,11 @@ const MAX_FAULTS_PER_LOG: usize = 100;
 #[derive(Default)]
 pub(crate) struct LossTally {
     /// The destroyed messages of each log, in separate ranges that are ordered by offset.
-    pub(super) destroyed: SortedMap<StorePath, Vec<Share>>,
+    pub(super) destroyed: BTreeMap<StorePath, Vec<Share>>,
     /// The intact messages that each log's truncation removes.
-    pub(super) truncated: SortedMap<StorePath, Share>,
+    pub(super) truncated: BTreeMap<StorePath, Share>,
     /// The intact messages that stay in the log and are not served, by queue or partition.
-    pub(super) unserved: SortedMap<(LossFate, String), Share>,
+    pub(super) unserved: BTreeMap<(LossFate, String), Share>,
     pub(super) rules: Rc<DestructionRules>,
 }
 

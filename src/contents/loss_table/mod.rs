@@ -4,7 +4,6 @@ mod buffer;
 
 use super::filter::Filter;
 use super::loss_map::LossMap;
-use crate::collections::Order;
 use crate::model::result::losses::{Loss, LossFate};
 use crate::store::ReadError;
 use buffer::LossBuffer;
@@ -139,7 +138,7 @@ impl LostTopics {
     /// Returns up to `limit` topics, those with the most losses first.
     pub fn top_by_losses(&self, limit: usize) -> Vec<LostTopic> {
         let mut topics: Vec<_> = self.0.iter().collect();
-        topics.order_by_key(|(_, topic)| Reverse(topic.lost));
+        topics.sort_by_key(|(_, topic)| Reverse(topic.lost));
         let named = topics.into_iter().map(|(name, counted)| LostTopic {
             topic: name.clone(),
             ..counted.clone()

@@ -1,7 +1,6 @@
 //! The effect of recovery on the log, reduced to what the browsing tables need to mark each row as
 //! kept or truncated.
 
-use crate::collections::SortedMap;
 use crate::model::Outcome;
 use crate::model::replay::map::LaneKind;
 use crate::model::replay::rule::Phase;
@@ -9,6 +8,7 @@ use crate::model::replay::trace::StoreSnapshotPoint;
 use crate::model::result::partition::PartitionFate;
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// The parts of an outcome that browsing needs, such as which log ranges recovery truncates.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -17,11 +17,11 @@ pub struct RecoveredLogState {
     /// False if the broker refuses to start before it decides what to keep.
     decided: bool,
     /// The write position of each file after `load()`. Bytes after it are stale.
-    after_load: SortedMap<StorePath, u64>,
+    after_load: BTreeMap<StorePath, u64>,
     /// The write position of each file once the broker is ready.
-    after_reput: SortedMap<StorePath, u64>,
+    after_reput: BTreeMap<StorePath, u64>,
     /// The start and end offsets of each partition, before recovery and after `load()`.
-    bounds: SortedMap<String, [Option<(i64, i64)>; 2]>,
+    bounds: BTreeMap<String, [Option<(i64, i64)>; 2]>,
     /// Whether to verify the checksum of each body, which takes time.
     pub sums: bool,
     /// Whether a search of the commit log continues after damage. Otherwise it lists what the
@@ -96,7 +96,7 @@ fn partition_bounds(partition: &PartitionFate) -> (String, [Option<(i64, i64)>; 
 }
 
 /// Returns the write position of each file except index files, at the end of the phase `until`.
-fn file_write_positions_after(outcome: &Outcome, until: Phase) -> SortedMap<StorePath, u64> {
+fn file_write_positions_after(outcome: &Outcome, until: Phase) -> BTreeMap<StorePath, u64> {
     let mut steps = outcome.trace.steps.iter().rev();
     let last = steps
         .find(|step| step.phase <= until)

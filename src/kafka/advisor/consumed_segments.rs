@@ -6,7 +6,6 @@
 use super::premises::space_for_startup;
 use crate::broker::advisor::SpaceRelease;
 use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::collections::{Order, SortedMap, SortedSet};
 use crate::facts;
 use crate::kafka::analysis::consumer::{LoadedBroker, ServedPartition};
 use crate::kafka::format::checkpoint;
@@ -21,6 +20,7 @@ use crate::model::result::effects::ReplicationRole;
 use crate::model::result::plan::Repair;
 use crate::model::{Finding, Severity};
 use crate::store::{ReadError, Store, StorePath};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The room to make for new records is this much, or a twentieth of the disk if that is more. The
 /// undo file has to hold it all.
@@ -52,9 +52,9 @@ pub(super) fn release_space(
     for (log, offset) in consumed_offsets(store, started, loaded, options)? {
         segments.extend(segments_before(store, log, offset));
     }
-    segments.order_by_key(|segment| (segment.modified_ms, segment.end));
+    segments.sort_by_key(|segment| (segment.modified_ms, segment.end));
     let wanted = needed.saturating_add(MIN_ROOM_BYTES.max(disk.used / 20));
-    let (mut edits, mut starts, mut bytes) = (Vec::new(), SortedMap::new(), 0u64);
+    let (mut edits, mut starts, mut bytes) = (Vec::new(), BTreeMap::new(), 0u64);
     for segment in segments {
         if bytes >= wanted {
             break;
@@ -114,7 +114,7 @@ fn consumed_offsets<'l>(
     let on_disk =
         consumer_offsets::committed_offset_ranges(store, options, loaded.policy.coordinator)?;
     let committed = offsets.committed_offsets();
-    let mut readers: SortedMap<&str, SortedSet<&str>> = SortedMap::new();
+    let mut readers: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
     for row in &offsets.groups {
         readers.entry(&row.topic).or_default().insert(&row.group);
     }
@@ -190,7 +190,7 @@ fn segments_before<'l>(
 }
 
 /// Returns the edit that records the new `starts`, or `None` if the checkpoint is corrupt.
-fn raise_log_starts(store: &Store, mut starts: SortedMap<(String, i32), i64>) -> Option<Edit> {
+fn raise_log_starts(store: &Store, mut starts: BTreeMap<(String, i32), i64>) -> Option<Edit> {
     let path = StorePath::new(layout::LOG_START_OFFSETS);
     for (topic, partition, start) in read_offset_checkpoint(store, &path)? {
         starts.entry((topic, partition)).or_insert(start);

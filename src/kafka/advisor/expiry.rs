@@ -1,7 +1,6 @@
 //! Decides whether retention after startup is routine, or a cost of the outage or of the settings.
 
 use crate::broker::advisor::SimulatedStartup;
-use crate::collections::{SortedMap, SortedSet};
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::decode::num::pos_of;
 use crate::facts;
@@ -18,6 +17,7 @@ use crate::model::result::destruction::{Deletion, Destruction};
 use crate::model::retention::{DeletionReason, Downtime, RetentionForecast};
 use crate::model::{Finding, Severity};
 use crate::store::ReadError;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 /// What the forecast of retention means for the advice.
@@ -48,7 +48,7 @@ pub(super) fn assess_expiry(
     let progress = &mut |_| {};
     let mut broker = loaded.context_for_reading(trial.edited, &stage.after, progress);
     let downtime = downtime(&mut broker, loaded, now);
-    let mut committed: SortedMap<(&str, i32), Vec<i64>> = SortedMap::new();
+    let mut committed: BTreeMap<(&str, i32), Vec<i64>> = BTreeMap::new();
     for row in &offsets.groups {
         committed
             .entry((&row.topic, row.queue_id))
@@ -142,7 +142,7 @@ impl Deletions<'_> {
         let kept = log.segments.keys().find(|base| **base > last.base_offset);
         let expiring = log.start..kept.copied().unwrap_or(log.end);
         let unread = committed.iter().filter(|offset| expiring.contains(offset));
-        for &offset in SortedSet::from_iter(unread) {
+        for &offset in BTreeSet::from_iter(unread) {
             // A group has read everything if only the markers of transactions follow its offset.
             let next = first_delivered_offset(broker, &mut log, offset)?.unwrap_or(offset);
             if next >= expiring.end {

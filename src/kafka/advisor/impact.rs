@@ -10,7 +10,6 @@ use super::{
 use crate::advice::problems::partition_of;
 use crate::broker::RecoveryOptions;
 use crate::broker::advisor::{SimulatedStartup, StartupImpact};
-use crate::collections::SortedMap;
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::decode::num::u64_of;
 use crate::facts;
@@ -146,7 +145,7 @@ struct AffectedPartitions<'t> {
     trial: &'t SimulatedStartup<'t>,
     loaded: &'t LoadedBroker,
     /// All served partitions, affected or not.
-    logs: SortedMap<&'t StorePath, &'t ServedPartition>,
+    logs: BTreeMap<&'t StorePath, &'t ServedPartition>,
     /// The partitions whose missing records this node fetches from the leader.
     refetched: BTreeSet<StorePath>,
     /// The partitions with missing records that this node does not fetch again.
@@ -158,7 +157,7 @@ struct AffectedPartitions<'t> {
     /// The last loss whose partition was added to `refetched` or `lost`.
     last_added: Option<Loss>,
     /// The first offsets of each partition that are missing between two segments.
-    gaps: SortedMap<StorePath, Finding>,
+    gaps: BTreeMap<StorePath, Finding>,
     /// True if startup truncates an intact record that is neither a marker nor aborted.
     truncates_records: bool,
 }
@@ -177,7 +176,7 @@ impl<'t> AffectedPartitions<'t> {
             lost: BTreeSet::new(),
             damaged: BTreeSet::new(),
             last_added: None,
-            gaps: SortedMap::new(),
+            gaps: BTreeMap::new(),
             truncates_records: false,
             filled: partitions_with_filler(trial),
         }

@@ -1,6 +1,5 @@
 //! Says what it means when a topic with a known purpose loses records.
 
-use crate::collections::SortedMap;
 use crate::facts;
 use crate::kafka::format::layout;
 use crate::kafka::repairs::partition_dir_of;
@@ -9,10 +8,11 @@ use crate::model::finding::FindingRole;
 use crate::model::result::losses::{Loss, LossFate};
 use crate::model::{Fact, Finding, Location, Severity};
 use crate::store::StorePath;
+use std::collections::BTreeMap;
 
 /// The partitions of well-known topics that lose records which their reader needs.
 #[derive(Default)]
-pub(super) struct KnownTopicLosses(SortedMap<StorePath, Finding>);
+pub(super) struct KnownTopicLosses(BTreeMap<StorePath, Finding>);
 
 impl KnownTopicLosses {
     pub fn add(&mut self, loss: &Loss) {

@@ -1,6 +1,5 @@
 //! Limits what a follower fetches again to what the other nodes have, if their files were given.
 
-use crate::collections::SortedMap;
 use crate::decode::num::pos_of;
 use crate::kafka::analysis::consumer::LoadedBroker;
 use crate::kafka::analysis::losses::input_segments;
@@ -10,14 +9,15 @@ use crate::kafka::repairs::partition_dir_of;
 use crate::model::result::effects::ReplicationRole;
 use crate::model::result::losses::Loss;
 use crate::store::{ReadError, Store, StorePath};
+use std::collections::BTreeMap;
 
 /// The highest log end offset that any other node has, for each followed partition of which one of
 /// them has a copy.
-pub(super) struct ReplicaLogEnds(SortedMap<StorePath, i64>);
+pub(super) struct ReplicaLogEnds(BTreeMap<StorePath, i64>);
 
 impl ReplicaLogEnds {
     pub fn read(store: &Store, loaded: &LoadedBroker) -> Result<Self, ReadError> {
-        let mut ends = SortedMap::new();
+        let mut ends = BTreeMap::new();
         let logs = loaded.partitions.iter();
         for log in logs.filter(|log| log.replication == ReplicationRole::Follower) {
             for replica in store.replicas.iter().filter(|it| it.is_dir(&log.dir)) {

@@ -6,7 +6,6 @@
 
 use super::segment_tail::{CheckedSegment, Tail};
 use crate::broker::RecoveryResult;
-use crate::collections::SortedMap;
 use crate::decode::calendar::DAY_MS;
 use crate::decode::num::pos_of;
 use crate::facts;
@@ -25,6 +24,7 @@ use crate::model::retention::{DeletionReason, RetentionForecast};
 use crate::model::{Finding, Location, Scope, Severity};
 use crate::store::overlay::Overlay;
 use crate::store::{ReadError, Store, StorePath};
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// A time index is worth a repair if it makes its segment expire this much too early.
@@ -35,12 +35,12 @@ const MAX_TIME_ERROR_MS: i64 = DAY_MS / 24;
 pub(super) struct SegmentChecks {
     pub compared: usize,
     /// The first offset index of each partition whose last entry points at no batch.
-    pub mismatches: SortedMap<StorePath, Finding>,
+    pub mismatches: BTreeMap<StorePath, Finding>,
     /// The first offsets of each partition that are missing between two segments.
-    pub gaps: SortedMap<StorePath, Finding>,
+    pub gaps: BTreeMap<StorePath, Finding>,
     misdated: Vec<MisdatedSegment>,
     /// The first segment of each partition that expires, and whose damage hides its true age.
-    undated: SortedMap<StorePath, Finding>,
+    undated: BTreeMap<StorePath, Finding>,
 }
 
 /// A segment that is newer than its time index says.
@@ -239,7 +239,7 @@ impl SegmentChecks {
     pub fn into_findings(self) -> impl Iterator<Item = Finding> {
         let misdated = Vec::from_iter(self.misdated_by_partition().filter_map(misdated_finding));
         let others = [self.gaps, self.mismatches, self.undated];
-        (misdated.into_iter()).chain(others.into_iter().flat_map(SortedMap::into_values))
+        (misdated.into_iter()).chain(others.into_iter().flat_map(BTreeMap::into_values))
     }
 }
 

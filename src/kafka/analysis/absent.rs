@@ -2,7 +2,6 @@
 //! notices none of this, and starts with an empty log in their place.
 
 use super::metadata::MetadataLoss;
-use crate::collections::{Order, SortedSet};
 use crate::facts;
 use crate::kafka::format::index::OFFSET_ENTRY;
 use crate::kafka::format::layout::{self, DirSuffix, SnapshotState};
@@ -89,7 +88,7 @@ impl AbsenceCheck<'_> {
         absent.retain(|dir| !self.history.pending.contains(dir));
         // A stray folder has a finding of its own, if it holds records of the present topic.
         let logs = self.partitions.iter().filter(|log| log.bytes > 0);
-        let with_records = SortedSet::from_iter(logs.map(|log| log.name.as_str()));
+        let with_records = BTreeSet::from_iter(logs.map(|log| log.name.as_str()));
         let stands_for_partition = |dir: &&StorePath| {
             !dir.as_str().ends_with("-stray")
                 || with_records.contains(dir.as_str()) && !self.history.retired.contains(dir)
@@ -106,7 +105,7 @@ impl AbsenceCheck<'_> {
         let [refetched, unsure] = [ReplicationRole::Follower, ReplicationRole::Unknown].map(count);
         // The first partition is named in the headline, so it should be one that needs a backup.
         let mut dirs = Vec::from_iter(&absent);
-        dirs.order_by_key(|dir| role(dir) == ReplicationRole::Follower);
+        dirs.sort_by_key(|dir| role(dir) == ReplicationRole::Follower);
         let watermarks = LazyCell::new(|| checkpointed_watermarks(self.store));
         let listed = users_first(dirs, |dir| dir).map(|dir| {
             let mut facts = facts! { path = dir, partitions = absent.len() };
@@ -216,7 +215,7 @@ pub(super) fn users_first<T>(
     mut items: Vec<T>,
     path: impl Fn(&T) -> &StorePath,
 ) -> impl Iterator<Item = T> {
-    items.order_by_key(|item| is_internal(path(item)));
+    items.sort_by_key(|item| is_internal(path(item)));
     items.into_iter()
 }
 

@@ -7,7 +7,6 @@
 
 use super::offset_set::OffsetSet;
 use super::tiered::LostEpochs;
-use crate::collections::{Order, SortedMap, SortedSet};
 use crate::kafka::format::batch::{CODEC_MASK, HEADER};
 use crate::kafka::format::compression::Codec;
 use crate::kafka::format::layout::{DirSuffix, GROUPS_TOPIC, PartitionDirName, TRANSACTIONS_TOPIC};
@@ -30,7 +29,7 @@ use crate::model::result::effects::ReplicationRole;
 use crate::model::versions::release::ActiveRules;
 use crate::store::overlay::Overlay;
 use crate::store::{ReadAt, ReadError, Store, StorePath};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 /// The default of `max.partition.fetch.bytes`.
@@ -65,11 +64,11 @@ pub(crate) struct ServedPartition {
     /// The transactions that have not ended, the oldest first.
     pub open_transactions: Vec<OpenTransaction>,
     /// The last offset that the broker knows of each idempotent producer, by producer id.
-    pub producer_offsets: SortedMap<i64, i64>,
+    pub producer_offsets: BTreeMap<i64, i64>,
     /// The time of each producer's last marker, if that is known.
-    pub last_markers_ms: SortedMap<i64, i64>,
+    pub last_markers_ms: BTreeMap<i64, i64>,
     /// The epoch of each producer that has had a transaction here.
-    pub transaction_epochs: SortedMap<i64, i16>,
+    pub transaction_epochs: BTreeMap<i64, i16>,
     pub replication: ReplicationRole,
     /// The start offset of each leader epoch.
     pub epochs: BTreeMap<i32, i64>,
@@ -120,12 +119,12 @@ impl OpenTransaction {
             })
         });
         let mut open: Vec<Self> = open.collect();
-        open.order_by_key(|open| open.first_offset);
+        open.sort_by_key(|open| open.first_offset);
         open
     }
 }
 
-fn last_offsets_of_producers(log: &PartitionLog) -> SortedMap<i64, i64> {
+fn last_offsets_of_producers(log: &PartitionLog) -> BTreeMap<i64, i64> {
     let producers = log.producers.by_id().into_iter();
     let batches = producers.filter_map(|(id, entry)| Some((id, entry.batches.back()?)));
     let sequenced = batches.filter(|(_, batch)| batch.last_sequence >= 0);
@@ -134,14 +133,14 @@ fn last_offsets_of_producers(log: &PartitionLog) -> SortedMap<i64, i64> {
         .collect()
 }
 
-fn last_markers_of_producers(log: &PartitionLog) -> SortedMap<i64, i64> {
+fn last_markers_of_producers(log: &PartitionLog) -> BTreeMap<i64, i64> {
     let producers = log.producers.by_id().into_iter();
     producers
         .filter_map(|(id, entry)| Some((id, entry.last_marker_ms?)))
         .collect()
 }
 
-fn epochs_of_transactional_producers(log: &PartitionLog) -> SortedMap<i64, i16> {
+fn epochs_of_transactional_producers(log: &PartitionLog) -> BTreeMap<i64, i16> {
     let producers = log.producers.by_id().into_iter();
     producers
         .filter(|(_, entry)| entry.coordinator_epoch >= 0 || entry.txn_first_offset.is_some())
@@ -265,9 +264,9 @@ impl LoadedBroker {
 
     /// Returns the assigned partitions that the broker creates without records, because their
     /// folder is absent or stray, and that no leader fills again.
-    pub fn recreated_partitions(&self) -> SortedSet<&StorePath> {
+    pub fn recreated_partitions(&self) -> BTreeSet<&StorePath> {
         let served = self.partitions.iter().filter(|log| !log.is_stray);
-        let served: SortedSet<&StorePath> = served.map(|log| &log.dir).collect();
+        let served: BTreeSet<&StorePath> = served.map(|log| &log.dir).collect();
         (self.assigned_roles.iter())
             .filter(|(dir, role)| *role == ReplicationRole::OnlyCopy && !served.contains(dir))
             .map(|(dir, _)| dir)

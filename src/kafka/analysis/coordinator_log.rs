@@ -3,13 +3,13 @@
 
 use super::consumer::{LoadedBroker, OpenTransaction};
 use super::intact_batches::for_each_intact_record;
-use crate::collections::SortedMap;
 use crate::kafka::format::layout::{self, PartitionDirName};
 use crate::kafka::format::transaction_record::{
     TransactionRecord, TransactionStatus, decode_transaction_record, decode_transactional_id,
 };
 use crate::store::{ReadError, Store};
 use std::cell::OnceCell;
+use std::collections::BTreeMap;
 
 /// The tolerance for a record timestamp that precedes the start of its transaction. A producer sets
 /// the timestamp before it registers the partition with the coordinator, and its clock may differ
@@ -86,9 +86,9 @@ pub(crate) struct TransactionCoordinatorLog<'s> {
 #[derive(Default)]
 struct Contents {
     /// Each producer's transactions in order.
-    transactions: SortedMap<i64, Vec<TransactionDecision>>,
+    transactions: BTreeMap<i64, Vec<TransactionDecision>>,
     /// The current producer of each transactional id.
-    producers: SortedMap<String, i64>,
+    producers: BTreeMap<String, i64>,
 }
 
 impl<'s> TransactionCoordinatorLog<'s> {
@@ -106,7 +106,7 @@ impl<'s> TransactionCoordinatorLog<'s> {
     }
 
     /// Returns the current producer of each transactional id.
-    pub fn producers(&self) -> Result<&SortedMap<String, i64>, ReadError> {
+    pub fn producers(&self) -> Result<&BTreeMap<String, i64>, ReadError> {
         Ok(&self.contents()?.producers)
     }
 

@@ -4,7 +4,6 @@
 //! Startup itself frees nothing: it only renames the files that it deletes, and removes them a
 //! minute later.
 
-use crate::collections::SortedMap;
 use crate::facts;
 use crate::kafka::format::layout::{self, DirSuffix};
 use crate::kafka::ids;
@@ -12,7 +11,7 @@ use crate::kafka::startup::observations::CheckpointOffsets;
 use crate::model::finding_collector::FindingCollector;
 use crate::model::{Fact, Finding, Hazard, Location, Severity};
 use crate::store::{Store, StorePath};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The suffix of the temporary file that the broker writes and then renames to replace a text file.
 const TEMP_SUFFIX: &str = ".tmp";
@@ -87,7 +86,7 @@ fn deletable_files(
     log_starts: Option<&CheckpointOffsets>,
 ) -> Vec<DeletableFileGroup> {
     let expired = segments_before_log_start(store, log_starts);
-    let mut groups: SortedMap<String, DeletableFileGroup> = SortedMap::new();
+    let mut groups: BTreeMap<String, DeletableFileGroup> = BTreeMap::new();
     for (path, file) in store.files() {
         let Some((pattern, reported_path)) = deletion_target(path, &expired) else {
             continue;
@@ -113,7 +112,7 @@ fn deletable_files(
 }
 
 /// The base offsets of segments, by partition folder.
-type SegmentBases = SortedMap<StorePath, BTreeSet<i64>>;
+type SegmentBases = BTreeMap<StorePath, BTreeSet<i64>>;
 
 /// Returns the segments that end before the log start offset of their partition.
 fn segments_before_log_start(

@@ -1,7 +1,6 @@
 //! Totals the bytes of all segment files by what recovery does with them. Truncated ranges are
 //! scanned for intact batches, which the broker itself never does.
 
-use crate::collections::SortedMap;
 use crate::decode::num::{self, long_of};
 use crate::kafka::contents::next_batch::{IntactBatchFinder, into_read_error};
 use crate::kafka::format::batch::LOG_OVERHEAD;
@@ -13,6 +12,7 @@ use crate::kafka::startup::segment::LogSegment;
 use crate::model::result::outcome::{Amount, Ledger};
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, StorePath};
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// Byte totals by recovery result, for the directory and for each partition folder.
@@ -22,7 +22,7 @@ pub(crate) struct RecoveryByteTotals {
     /// The byte ranges that hold truncated data, as positions in the concatenation of all segment
     /// files.
     pub truncated_ranges: Vec<(i64, i64)>,
-    pub by_partition: SortedMap<StorePath, PartitionByteTotals>,
+    pub by_partition: BTreeMap<StorePath, PartitionByteTotals>,
 }
 
 /// Byte totals by recovery result for one partition folder.

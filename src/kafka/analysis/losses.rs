@@ -20,7 +20,6 @@ use super::transactions::{
     TransactionHistory, TransactionOutcome, TransactionSpan, read_aborted_transactions,
 };
 use crate::broker::RecoveryResult;
-use crate::collections::{Order, SortedMap, SortedSet};
 use crate::facts;
 use crate::kafka::format::batch::MARKER_BYTES;
 use crate::kafka::format::index::AbortedTxn;
@@ -37,7 +36,7 @@ use crate::model::result::losses::{Loss, LossEvidence, LossFate, LossKind, Slot}
 use crate::model::scope::partition_folder;
 use crate::model::{Fact, Finding, Location, Progress, Scope, Severity};
 use crate::store::{ReadError, Store, StorePath};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 /// Passes every lost record to `visit`. `original` is the unmodified store, and `started` is a
@@ -61,11 +60,11 @@ pub fn losses(
 }
 
 /// The lowest and the highest committed offset of all groups, by the partition's folder.
-pub(crate) type CommittedOffsetRanges = SortedMap<String, RangeInclusive<i64>>;
+pub(crate) type CommittedOffsetRanges = BTreeMap<String, RangeInclusive<i64>>;
 
 /// The offsets between which a producer's transactional records count as aborted although they
 /// were, or may have been, committed, by producer ID.
-type HiddenRecords = SortedMap<i64, OffsetSet>;
+type HiddenRecords = BTreeMap<i64, OffsetSet>;
 
 /// The problems that consumers have after startup apart from lost records: getting stuck, and wrong
 /// transaction outcomes.
@@ -99,7 +98,7 @@ impl ConsumerVisibleProblems {
     pub fn uncounted_loss_note(&self) -> Option<Finding> {
         let note = note_about_places(ids::PLAN_UNCOUNTED_LOSS, &self.uncounted)?;
         let paths = self.uncounted.iter().map(|place| place.file.as_str());
-        let folders = SortedSet::from_iter(paths.filter_map(partition_folder));
+        let folders = BTreeSet::from_iter(paths.filter_map(partition_folder));
         Some((folders.iter().map(Scope::partition)).fold(note, Finding::about))
     }
 
@@ -119,7 +118,7 @@ impl ConsumerVisibleProblems {
     ) -> HiddenRecords {
         const MAX_FINDINGS: usize = 10;
         let mut hidden = HiddenRecords::new();
-        let mut aborted_by_producer: SortedMap<i64, OffsetSet> = SortedMap::new();
+        let mut aborted_by_producer: BTreeMap<i64, OffsetSet> = BTreeMap::new();
         for txn in index {
             let offsets = aborted_by_producer.entry(txn.producer_id).or_default();
             offsets.add(txn.first_offset, txn.last_offset);
@@ -194,7 +193,7 @@ pub(crate) fn scan_losses_as_consumer(
 ) -> Result<ConsumerVisibleProblems, ReadError> {
     let outcome = &recovery.outcome;
     let serves = outcome.end.gets_ready();
-    let truncated: SortedSet<&str> = outcome
+    let truncated: BTreeSet<&str> = outcome
         .partitions
         .iter()
         .filter(|log| log.cut_bytes() > 0)
@@ -293,7 +292,7 @@ impl LossScan<'_> {
             uncounted: &mut self.problems.uncounted,
             unlisted: &mut self.problems.unlisted,
             kept_by_followers: &mut self.problems.kept_by_followers,
-            decoded_bytes: SortedMap::new(),
+            decoded_bytes: BTreeMap::new(),
             visit,
         };
         for range in uncounted {
@@ -393,7 +392,7 @@ pub(crate) fn input_segments(
         segments.retain(|old| !(segment.base..=last_offset).contains(&old.base));
         segments.push(segment);
     }
-    segments.order_by_key(|segment| segment.base);
+    segments.sort_by_key(|segment| segment.base);
     Ok(segments)
 }
 
@@ -420,7 +419,7 @@ struct LossCollector<'a, 's> {
     unlisted: &'a mut Vec<Loss>,
     kept_by_followers: &'a mut Vec<Loss>,
     /// How much of each segment's decompression budget is used.
-    decoded_bytes: SortedMap<StorePath, u64>,
+    decoded_bytes: BTreeMap<StorePath, u64>,
     visit: &'a mut dyn FnMut(Loss),
 }
 

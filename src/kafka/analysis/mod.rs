@@ -64,7 +64,6 @@ use super::startup::{
 };
 use super::{options, rules};
 use crate::broker::{BadSetting, RecoveryOptions, RecoveryResult};
-use crate::collections::{Order, SortedMap, SortedSet};
 use crate::facts;
 use crate::kafka::ids;
 use crate::model::finding::Hazard;
@@ -83,7 +82,7 @@ use crate::store::find::end_of_data;
 use crate::store::{ReadError, Store, StorePath};
 use metadata::MetadataLoss;
 use std::borrow::Cow;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 /// Simulates a broker's startup on a log directory and returns the full result.
@@ -234,7 +233,7 @@ impl LoadAnalysis {
         &mut self,
         broker: &StartupContext<'_>,
         inputs: &StartupInputs<'_>,
-        strays: &SortedMap<StorePath, stray::StrayReason>,
+        strays: &BTreeMap<StorePath, stray::StrayReason>,
         torn_snapshot: Option<Finding>,
     ) -> Vec<Finding> {
         let metadata = inputs.metadata;
@@ -275,7 +274,7 @@ impl LoadAnalysis {
             findings.extend(lost_epochs.iter().map(|lost| lost.finding.clone()));
             self.loaded.lost_epochs = lost_epochs;
         }
-        findings.order_by_key(|finding| finding.severity);
+        findings.sort_by_key(|finding| finding.severity);
         findings
     }
 
@@ -659,7 +658,7 @@ impl StartupContext<'_> {
     /// `refused`.
     fn file_fates(&self, refused: Option<&Location>) -> Vec<FileFate> {
         let input_paths = self.store.files().map(|(path, _)| path);
-        let paths: SortedSet<&StorePath> = input_paths.chain(self.disk.paths()).collect();
+        let paths: BTreeSet<&StorePath> = input_paths.chain(self.disk.paths()).collect();
         let refused_path = refused.map(|place| &place.file);
         paths
             .into_iter()

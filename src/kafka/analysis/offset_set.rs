@@ -1,12 +1,12 @@
 //! A set of partition offsets, stored as ranges so that millions of consecutive offsets take as
 //! little memory as one.
 
-use crate::collections::SortedMap;
+use std::collections::BTreeMap;
 
 /// A set of offsets. It maps the first offset of each range to the last; ranges neither touch nor
 /// overlap.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct OffsetSet(SortedMap<i64, i64>);
+pub(crate) struct OffsetSet(BTreeMap<i64, i64>);
 
 impl OffsetSet {
     /// Adds the offsets `first..=last`.
@@ -95,7 +95,7 @@ mod tests {
         for (first, last) in [(10, 19), (30, 39), (20, 24), (5, 3), (24, 25)] {
             offsets.add(first, last);
         }
-        assert_eq!(offsets.0, SortedMap::from([(10, 25), (30, 39)]));
+        assert_eq!(offsets.0, BTreeMap::from([(10, 25), (30, 39)]));
         assert!(offsets.contains(25) && !offsets.contains(26));
         assert_eq!(
             [11, 26, 40].map(|from| offsets.first_at_or_after(from)),

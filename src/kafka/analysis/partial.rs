@@ -4,7 +4,6 @@
 //!
 //! [`super::absent`] reports what other files show to have existed.
 
-use crate::collections::SortedMap;
 use crate::facts;
 use crate::kafka::format::layout;
 use crate::kafka::ids;
@@ -15,11 +14,11 @@ use crate::kafka::startup::observations::OffsetCheckpoint;
 use crate::model::result::partial_log::MissingLogFilesCause;
 use crate::model::{Facts, Finding, Location, Severity};
 use crate::store::StorePath;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns the findings about missing files for all partitions that startup tried to load.
 pub(crate) fn missing_file_findings(broker: &StartupContext<'_>) -> Vec<Finding> {
-    let first_unstable_offsets: SortedMap<&StorePath, i64> = broker
+    let first_unstable_offsets: BTreeMap<&StorePath, i64> = broker
         .logs
         .iter()
         .filter_map(|log| Some((&log.dir, log.producers.first_unstable_offset()?)))

@@ -5,7 +5,6 @@
 
 use super::ledger::{PartitionByteTotals, RecoveryByteTotals};
 use crate::broker::RecoveryOptions;
-use crate::collections::{SortedMap, SortedSet};
 use crate::decode::num::{long_len, long_of, u64_of};
 use crate::kafka::format::layout;
 use crate::kafka::ids;
@@ -23,6 +22,7 @@ use crate::model::result::partition::{PartitionFate, PartitionVerdict, sort_wors
 use crate::model::{Finding, Location};
 use crate::store::StorePath;
 use layout::{DirSuffix, PartitionDirName};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The checkpoints that the broker reads after loading, each with the id of the finding that it is
 /// corrupt.
@@ -34,7 +34,7 @@ pub(crate) const LATE_CHECKPOINTS: [(&str, &str); 2] = [
 impl StartupContext<'_> {
     /// Returns the result for every partition of the directory, worst first.
     pub(crate) fn partition_fates(&self, totals: &RecoveryByteTotals) -> Vec<PartitionFate> {
-        let partition_loads: SortedMap<&StorePath, &PartitionLoadOutcome> = self
+        let partition_loads: BTreeMap<&StorePath, &PartitionLoadOutcome> = self
             .observations
             .partition_loads
             .iter()
@@ -45,7 +45,7 @@ impl StartupContext<'_> {
         let high_watermarks = self
             .read_late_checkpoint(layout::REPLICATION_OFFSETS)
             .and_then(|bytes| parse_offset_checkpoint(&bytes, &self.policy).ok());
-        let folders: SortedSet<&StorePath> = totals
+        let folders: BTreeSet<&StorePath> = totals
             .by_partition
             .keys()
             .filter(|dir| self.partition_name(dir).is_some())

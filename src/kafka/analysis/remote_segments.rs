@@ -3,11 +3,11 @@
 
 use super::intact_batches::for_each_intact_record;
 use super::offset_set::OffsetSet;
-use crate::collections::SortedMap;
 use crate::kafka::format::remote_record::{RemoteContents, RemoteState, decode_remote_record};
 use crate::kafka::history::read_topic_id;
 use crate::kafka::topics::REMOTE_METADATA_TOPIC;
 use crate::store::{ReadError, Store, StorePath};
+use std::collections::BTreeMap;
 
 /// What the metadata shows about one tiered partition.
 #[derive(Default)]
@@ -15,7 +15,7 @@ pub(crate) struct RemoteLog {
     /// The folder of the metadata partition that has its records.
     pub metadata_dir: Option<StorePath>,
     /// The segments, by their id.
-    segments: SortedMap<String, (RemoteState, RemoteContents)>,
+    segments: BTreeMap<String, (RemoteState, RemoteContents)>,
 }
 
 impl RemoteLog {
@@ -43,10 +43,8 @@ pub(crate) fn offsets_of<'s>(segments: impl Iterator<Item = &'s RemoteContents>)
 
 /// Returns the remote log of each partition that the metadata mentions, by the partition's folder.
 /// The segments of an earlier topic with the same name are left out.
-pub(crate) fn read_remote_logs(
-    store: &Store,
-) -> Result<SortedMap<StorePath, RemoteLog>, ReadError> {
-    let mut by_topic_id: SortedMap<(StorePath, String), RemoteLog> = SortedMap::new();
+pub(crate) fn read_remote_logs(store: &Store) -> Result<BTreeMap<StorePath, RemoteLog>, ReadError> {
+    let mut by_topic_id: BTreeMap<(StorePath, String), RemoteLog> = BTreeMap::new();
     for_each_intact_record(store, REMOTE_METADATA_TOPIC, &mut |metadata_dir, record| {
         let Some(record) = record.value.as_deref().and_then(decode_remote_record) else {
             return;
@@ -60,7 +58,7 @@ pub(crate) fn read_remote_logs(
             *state = record.state;
         }
     })?;
-    let mut logs = SortedMap::new();
+    let mut logs = BTreeMap::new();
     for ((dir, topic_id), log) in by_topic_id {
         if read_topic_id(store, &dir)?.is_none_or(|own| own == topic_id) {
             logs.insert(dir, log);

@@ -1,7 +1,6 @@
 //! Serializes the simulated broker's state in the format of the dumps from real brokers, so that
 //! tests can compare the two.
 
-use crate::collections::{SortedMap, SortedSet};
 use crate::kafka::format::batch::decrement_sequence;
 use crate::kafka::format::checkpoint;
 use crate::kafka::format::index::AbortedTxn;
@@ -20,7 +19,7 @@ use crate::store::find::is_zeros;
 use crate::store::overlay::Overlay;
 use crate::store::{ReadAt, StorePath};
 use serde_json::{Map, Value, json};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 /// The label of a file that lost only trailing zeros.
@@ -64,7 +63,7 @@ fn file_change_label(
 }
 
 /// The files directly in a folder, by file name.
-type FilesByName = SortedMap<String, Rc<dyn ReadAt>>;
+type FilesByName = BTreeMap<String, Rc<dyn ReadAt>>;
 
 fn files_in_folder(disk: &Overlay, dir: &StorePath) -> FilesByName {
     disk.names_in(dir)
@@ -112,7 +111,7 @@ fn producer_json(id: i64, producer: &ProducerEntry, quirks: ProducerQuirks) -> V
 fn snapshot_json(file: &dyn ReadAt, quirks: ProducerQuirks) -> Value {
     match snapshot::read(&read_all(file)) {
         Ok(entries) => {
-            let by_id: SortedMap<i64, Value> = entries
+            let by_id: BTreeMap<i64, Value> = entries
                 .iter()
                 .map(|entry| {
                     (
@@ -290,7 +289,7 @@ impl StartupContext<'_> {
     fn all_partitions_json(&mut self, result: LoadResult) -> Value {
         let log_states = match result {
             LoadResult::Loaded | LoadResult::Offline => self.all_logs_json(),
-            LoadResult::Exception => SortedMap::new(),
+            LoadResult::Exception => BTreeMap::new(),
         };
         let root = StorePath::new("");
         let entries = self.store.list(&root).unwrap_or_default().into_iter();
@@ -306,8 +305,8 @@ impl StartupContext<'_> {
 
     /// Returns the state of every log in use. Reading the state maps lazily loaded indexes, which
     /// can create files, so the simulated disk is restored afterwards.
-    fn all_logs_json(&mut self) -> SortedMap<String, Value> {
-        let mut dumps = SortedMap::new();
+    fn all_logs_json(&mut self) -> BTreeMap<String, Value> {
+        let mut dumps = BTreeMap::new();
         let disk = self.disk.clone();
         let logs = std::mem::take(&mut self.logs);
         for log in &logs {
@@ -415,7 +414,7 @@ impl StartupContext<'_> {
     fn partition_json(&self, original: &Overlay, dir: &StorePath, state: Option<&Value>) -> Value {
         let before = files_in_folder(original, dir);
         let after = files_in_folder(&self.disk, dir);
-        let names: SortedSet<&String> = before.keys().chain(after.keys()).collect();
+        let names: BTreeSet<&String> = before.keys().chain(after.keys()).collect();
         let mut changes = Map::new();
         let mut segment_fates = Vec::new();
         for name in names {

@@ -6,7 +6,6 @@
 
 use super::consumer::{LoadedBroker, ServedPartition};
 use crate::broker::RecoveryOptions;
-use crate::collections::SortedMap;
 use crate::facts;
 use crate::kafka::format::layout::{self, DirSuffix};
 use crate::kafka::history::History;
@@ -19,6 +18,7 @@ use crate::kafka::startup::load_log::PartitionLog;
 use crate::kafka::topics;
 use crate::model::{Fact, Finding, Hazard, Location, Severity};
 use crate::store::{Store, StorePath};
+use std::collections::BTreeMap;
 
 /// The reason why a loaded partition is not served.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -38,14 +38,14 @@ pub(crate) fn find_stray_partitions(
     broker: &StartupContext<'_>,
     options: &RecoveryOptions,
     image: Option<&ClusterImage>,
-) -> SortedMap<StorePath, StrayReason> {
+) -> BTreeMap<StorePath, StrayReason> {
     let store = broker.store;
     let meta = StorePath::new(layout::META_PROPERTIES);
     // Version 0 of `meta.properties` is written in ZooKeeper mode.
     let is_zookeeper_dir = read_property(store, &meta, "version").as_deref() == Some("0");
     let runs_kraft = is_kraft_meta_properties(store, &meta)
         || (is_zookeeper_dir && preflight::runs_kraft(options));
-    let mut strays = SortedMap::new();
+    let mut strays = BTreeMap::new();
     if !runs_kraft {
         return strays;
     }
@@ -179,7 +179,7 @@ pub(crate) const FINDING_IDS: [&str; 4] = [
 /// Returns one finding for each reason that occurs in `reasons`.
 pub(crate) fn stray_findings(
     broker: &StartupContext<'_>,
-    reasons: &SortedMap<StorePath, StrayReason>,
+    reasons: &BTreeMap<StorePath, StrayReason>,
     image: Option<&ClusterImage>,
 ) -> Vec<Finding> {
     // A release that has no `-stray` folders deletes an unassigned partition instead.

@@ -9,7 +9,6 @@
 use super::consumer::{LoadedBroker, ServedPartition};
 use super::offset_set::OffsetSet;
 use super::remote_segments::{RemoteLog, offsets_of, read_remote_logs};
-use crate::collections::SortedMap;
 use crate::decode::num::{long_of, u64_of};
 use crate::facts;
 use crate::kafka::format::checkpoint::{self, epoch_entry};
@@ -25,7 +24,7 @@ use crate::model::result::losses::{Loss, LossEvidence, LossFate, LossKind, Slot}
 use crate::model::{Fact, Finding, Hazard, Location, Scope, Severity};
 use crate::store::overlay::Overlay;
 use crate::store::{ReadError, Store, StorePath};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 /// Notes that the broker uses tiered storage, which creates its index cache at the first startup.
@@ -220,8 +219,7 @@ pub(crate) fn scan_unreachable_records(
     visit: &mut dyn FnMut(Loss),
 ) -> Result<HiddenRemoteRecords, ReadError> {
     let lost_epochs = loaded.lost_epochs.iter();
-    let lacks_epochs: SortedMap<_, _> =
-        lost_epochs.map(|lost| (&lost.dir, &lost.offsets)).collect();
+    let lacks_epochs: BTreeMap<_, _> = lost_epochs.map(|lost| (&lost.dir, &lost.offsets)).collect();
     let mut others = Vec::new();
     for (log, start) in partly_remote(loaded) {
         match lacks_epochs.get(&log.dir) {
@@ -238,7 +236,7 @@ pub(crate) fn scan_unreachable_records(
     let mut gaps = Vec::new();
     let before = read_remote_logs(input)?;
     let after = read_remote_logs(&recovered.to_store())?;
-    let mut findings: SortedMap<&StorePath, Vec<&StorePath>> = SortedMap::new();
+    let mut findings: BTreeMap<&StorePath, Vec<&StorePath>> = BTreeMap::new();
     for (log, start) in others {
         // A partition that no intact record mentions may have its metadata on another node.
         let own_dir = before.get(&log.dir).and_then(|it| it.metadata_dir.as_ref());

@@ -14,7 +14,6 @@
 
 use super::coordinator_log::TransactionCoordinatorLog;
 use super::offset_evidence::{ConsecutiveBatches, InputSegment, OffsetEvidence};
-use crate::collections::SortedMap;
 use crate::decode::Cursor;
 use crate::decode::num::{pos_of, usize_of};
 use crate::kafka::contents::walk::decode_batch_records;
@@ -25,6 +24,7 @@ use crate::kafka::format::record::Record;
 use crate::kafka::release::SegmentReadMode;
 use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, read_small_file};
 use crate::store::{ReadError, Store, StorePath};
+use std::collections::BTreeMap;
 
 /// How a transaction ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -70,7 +70,7 @@ pub(crate) struct MissingTransactionMarker {
 pub(crate) struct TransactionHistory {
     /// Each producer's sequences of consecutive transactional batches, keyed by producer id and
     /// first offset.
-    spans: SortedMap<(i64, i64), TransactionSpan>,
+    spans: BTreeMap<(i64, i64), TransactionSpan>,
     pub missing_markers: Vec<MissingTransactionMarker>,
 }
 
@@ -406,7 +406,7 @@ impl ProducerEvents {
 /// The transactional batches and the gaps of a partition, in log order.
 #[derive(Default)]
 struct TransactionScan {
-    producers: SortedMap<i64, ProducerEvents>,
+    producers: BTreeMap<i64, ProducerEvents>,
     gaps: Vec<OffsetGap>,
     /// The offset after the last intact batch.
     next_offset: i64,

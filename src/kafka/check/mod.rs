@@ -22,7 +22,6 @@ use super::startup::batches::{
     BatchReader, LocatedBatchHeader, MAX_SMALL_FILE_BYTES, read_small_file,
 };
 use crate::broker::RecoveryOptions;
-use crate::collections::{Order, SortedMap};
 use crate::decode::Cursor;
 use crate::decode::num::{u64_of, usize_of};
 use crate::facts;
@@ -32,6 +31,7 @@ use crate::model::result::check_report::{CheckReport, CheckTotals};
 use crate::model::{Fact, Facts, Finding, Location, Outcome, Progress, Scope, Severity};
 use crate::store::find::{end_of_data, end_of_data_before};
 use crate::store::{ReadAt, ReadError, Store, StorePath, read_at_most};
+use std::collections::BTreeMap;
 
 /// Checks an entire log directory. `outcome` is a simulated startup, and is used to mark the
 /// findings that affect recovery.
@@ -74,7 +74,7 @@ pub(super) fn audit_with_settings(
     let startup_hazards = outcome.hazards().filter(|hazard| !hazard.is_later());
     findings.extend(startup_hazards.cloned());
     findings.extend(metadata::metadata_log_integrity_finding(outcome));
-    findings.order_by_key(|finding| finding.severity);
+    findings.sort_by_key(|finding| finding.severity);
     CheckReport::new(&outcome.broker, audit.totals, findings, unread)
 }
 
@@ -125,7 +125,7 @@ fn decode_offset_entry(entry: &[u8]) -> Option<(i32, i32)> {
 }
 
 /// Returns how many bytes remain of each segment that the startup truncates or deletes.
-fn shortened_segments(outcome: &Outcome) -> SortedMap<StorePath, u64> {
+fn shortened_segments(outcome: &Outcome) -> BTreeMap<StorePath, u64> {
     let last = outcome.map.at(&outcome.trace, u32::MAX);
     let segments = last.files.iter().filter(|it| is_segment(&it.file.path));
     let shortened = segments.filter_map(|segment| {

@@ -12,7 +12,6 @@
 //!
 //! [`super::load`] decides which batches the coordinator receives.
 
-use crate::collections::SortedMap;
 use crate::decode::Cursor;
 use crate::kafka::format::batch::{NO_PRODUCER_ID, NO_TIMESTAMP};
 use crate::kafka::format::group_record::{self, GroupRecord, GroupValue};
@@ -20,7 +19,7 @@ use crate::kafka::format::record::{ABORT_MARKER, COMMIT_MARKER, Record};
 use crate::kafka::format::schema::{self, Members, SchemaValue};
 use crate::kafka::release::GroupCoordinatorBehavior;
 use crate::kafka::startup::batches::LocatedBatchHeader;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The key of a committed offset: a group, a topic and a partition.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -71,10 +70,10 @@ pub(super) struct RejectedRecord(pub &'static str);
 #[derive(Debug)]
 pub(super) struct CoordinatorState {
     pub behavior: GroupCoordinatorBehavior,
-    commits: SortedMap<CommitKey, OffsetCommit>,
+    commits: BTreeMap<CommitKey, OffsetCommit>,
     /// The commits of open transactions, by producer id.
-    pending: SortedMap<i64, SortedMap<CommitKey, OffsetCommit>>,
-    groups: SortedMap<String, GroupState>,
+    pending: BTreeMap<i64, BTreeMap<CommitKey, OffsetCommit>>,
+    groups: BTreeMap<String, GroupState>,
 }
 
 impl CoordinatorState {
@@ -82,14 +81,14 @@ impl CoordinatorState {
     pub fn new(behavior: GroupCoordinatorBehavior) -> Self {
         Self {
             behavior,
-            commits: SortedMap::new(),
-            pending: SortedMap::new(),
-            groups: SortedMap::new(),
+            commits: BTreeMap::new(),
+            pending: BTreeMap::new(),
+            groups: BTreeMap::new(),
         }
     }
 
     /// Returns the current committed offsets.
-    pub fn commits(&self) -> &SortedMap<CommitKey, OffsetCommit> {
+    pub fn commits(&self) -> &BTreeMap<CommitKey, OffsetCommit> {
         &self.commits
     }
 

@@ -6,7 +6,6 @@ use super::coordinator::{CommitKey, OffsetCommit};
 use super::load::CoordinatorFailure;
 use super::reasons;
 use super::resume::{ExpiryCost, next_delivery_with_unknown_offset};
-use crate::collections::{SortedMap, SortedSet};
 use crate::contents::consumer_offsets::GroupProgress;
 use crate::decode::num::long_len;
 use crate::facts;
@@ -18,7 +17,7 @@ use crate::kafka::release::GroupCoordinatorBehavior;
 use crate::model::finding_collector::FindingCollector;
 use crate::model::{Fact, Finding, Location, Scope, Severity};
 use crate::store::{ReadError, StorePath};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The default of `transaction.max.timeout.ms`, after which the coordinator aborts any transaction.
 const MAX_TRANSACTION_MS: i64 = 900_000;
@@ -35,9 +34,9 @@ pub(super) fn report_load_failure(
     behavior: GroupCoordinatorBehavior,
     dir: &StorePath,
     failed: &CoordinatorFailure,
-    before: &SortedMap<CommitKey, OffsetCommit>,
+    before: &BTreeMap<CommitKey, OffsetCommit>,
 ) {
-    let groups: SortedSet<&str> = before.keys().map(|read| read.group.as_str()).collect();
+    let groups: BTreeSet<&str> = before.keys().map(|read| read.group.as_str()).collect();
     let place = failed.location.clone();
     let place = place.unwrap_or_else(|| Location::whole(dir, 0));
     let facts =
@@ -71,8 +70,8 @@ struct GroupTotals {
 fn totals_by_group(
     rows: &[GroupProgress],
     messages: impl Fn(&GroupProgress) -> Option<u64>,
-) -> SortedMap<&str, GroupTotals> {
-    let mut groups: SortedMap<&str, GroupTotals> = SortedMap::new();
+) -> BTreeMap<&str, GroupTotals> {
+    let mut groups: BTreeMap<&str, GroupTotals> = BTreeMap::new();
     for row in rows {
         if let Some(messages) = messages(row) {
             let totals = groups.entry(&row.group).or_default();
@@ -144,7 +143,7 @@ fn report_expiring_commits(
     expiring: &[(String, ExpiryCost)],
     active_groups: &BTreeSet<String>,
 ) {
-    let mut by_group: SortedMap<&str, Vec<ExpiryCost>> = SortedMap::new();
+    let mut by_group: BTreeMap<&str, Vec<ExpiryCost>> = BTreeMap::new();
     for (group, cost) in expiring {
         by_group.entry(group).or_default().push(*cost);
     }

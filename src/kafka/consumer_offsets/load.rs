@@ -4,7 +4,6 @@
 //! [`super::coordinator`] applies the records.
 
 use super::coordinator::{CoordinatorState, RejectedRecord};
-use crate::collections::SortedSet;
 use crate::kafka::analysis::consumer::{ServedPartition, fetch};
 use crate::kafka::contents::walk::{
     SegmentFile, SegmentItem, decode_batch_records, none_if_thrown,
@@ -15,6 +14,7 @@ use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, exception_
 use crate::kafka::startup::{BrokerException, StartupContext};
 use crate::model::Location;
 use crate::store::ReadError;
+use std::collections::BTreeSet;
 
 /// The default of `offsets.load.buffer.size`.
 const LOAD_BUFFER_BYTES: u64 = 5 << 20;
@@ -133,7 +133,7 @@ impl CoordinatorLoader {
         broker: &mut StartupContext<'_>,
         log: &mut ServedPartition,
     ) -> Result<(), LoadError> {
-        let mut fetched_offsets = SortedSet::new();
+        let mut fetched_offsets = BTreeSet::new();
         while self.next_offset < log.end {
             // Decreasing offsets would make the real coordinator loop forever.
             if !fetched_offsets.insert(self.next_offset) {

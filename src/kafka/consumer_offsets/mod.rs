@@ -35,7 +35,6 @@ use super::release::GroupCoordinatorBehavior;
 use super::startup::StartupContext;
 use super::topics::SHARE_STATE_TOPIC;
 use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::collections::{Order, SortedMap, SortedSet};
 use crate::contents::consumer_offsets::{
     ConsumerOffsets, GroupProgress, LogEnds, NextDelivery, QueueEnds,
 };
@@ -46,7 +45,7 @@ use crate::model::result::partition::PartitionFate;
 use crate::model::retention::Downtime;
 use crate::store::{ReadError, Store, StorePath};
 use coordinator::{CommitKey, CoordinatorState, OffsetCommit};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns the committed offsets and resume points after startup. The result is empty if the broker
 /// does not start.
@@ -107,7 +106,7 @@ pub(crate) fn collect_consumer_offsets(
             &mut analysis.findings,
         )?);
     }
-    groups.order_by_cached_key(|row| (row.group.clone(), row.topic.clone(), row.queue_id));
+    groups.sort_by_cached_key(|row| (row.group.clone(), row.topic.clone(), row.queue_id));
     incidents::report_stray_partitions(&mut analysis.findings, loaded_broker);
     if (analysis.logs.values()).any(|log| !log.open_transactions.is_empty()) {
         let stopped = downtime(&mut analysis.broker, loaded_broker, i64::MAX).stopped;
@@ -116,7 +115,7 @@ pub(crate) fn collect_consumer_offsets(
             .findings
             .iter()
             .filter(|it| it.id == ids::K_MARKER_LOST);
-        let hanging = SortedSet::from_iter(hanging.filter_map(|it| Some(&it.place.as_ref()?.file)));
+        let hanging = BTreeSet::from_iter(hanging.filter_map(|it| Some(&it.place.as_ref()?.file)));
         incidents::report_hanging_transactions(
             &mut analysis.findings,
             analysis
@@ -151,7 +150,7 @@ fn merge_findings(
         .cloned()
         .collect();
     findings.extend(consumer_findings.finish());
-    findings.order_by_cached_key(incidents::predates_this_startup);
+    findings.sort_by_cached_key(incidents::predates_this_startup);
     findings
 }
 
@@ -228,14 +227,14 @@ fn timestamp_before(
 
 struct ConsumerOffsetAnalysis<'s> {
     broker: StartupContext<'s>,
-    logs: SortedMap<(String, i32), ServedPartition>,
+    logs: BTreeMap<(String, i32), ServedPartition>,
     downtime: Option<Downtime>,
     /// The groups whose committed offsets expire only because of the downtime.
     active_groups: BTreeSet<String>,
     /// The retention time of committed offsets, in milliseconds.
     retention_ms: i64,
     /// The partitions that startup truncates.
-    truncated_partitions: SortedSet<&'s str>,
+    truncated_partitions: BTreeSet<&'s str>,
     /// The commits that expire and have not been reported yet, each with its group.
     expiring: Vec<(String, resume::ExpiryCost)>,
     findings: FindingCollector,
@@ -295,7 +294,7 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
         &mut self,
         fates: &[PartitionFate],
     ) -> Result<Vec<QueueEnds>, ReadError> {
-        let fates_by_dir: SortedMap<&str, &PartitionFate> = fates
+        let fates_by_dir: BTreeMap<&str, &PartitionFate> = fates
             .iter()
             .map(|fate| (fate.name.as_str(), fate))
             .collect();
@@ -441,8 +440,8 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
         &self,
         state: &CoordinatorState,
         input_state: &CoordinatorState,
-    ) -> SortedSet<CommitKey> {
-        let mut keys: SortedSet<CommitKey> = state.commits().keys().cloned().collect();
+    ) -> BTreeSet<CommitKey> {
+        let mut keys: BTreeSet<CommitKey> = state.commits().keys().cloned().collect();
         keys.extend(input_state.commits().keys().cloned());
         for (topic, partition) in self.logs.keys() {
             keys.extend(state.commit_keys_of_subscribers(topic, *partition));

@@ -7,7 +7,6 @@
 //! Source: `ShareCoordinatorShard#replay`, `SharePartition#maybeInitialize`.
 
 use super::{incidents, reasons, resume};
-use crate::collections::{SortedMap, SortedSet};
 use crate::contents::consumer_offsets::{GroupProgress, MessageSpan, NextDelivery};
 use crate::contents::rows::Explanation;
 use crate::decode::java;
@@ -26,6 +25,7 @@ use crate::kafka::topics::SHARE_STATE_TOPIC;
 use crate::model::finding_collector::FindingCollector;
 use crate::model::{Fact, Location, Scope, Severity};
 use crate::store::{ReadError, Store, StorePath};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The progress of a share group in one partition.
 struct ShareState {
@@ -45,8 +45,8 @@ impl ShareState {
 }
 
 /// Replays every intact record of `__share_group_state`.
-fn read_share_states(store: &Store) -> Result<SortedMap<ShareKey, ShareState>, ReadError> {
-    let mut states = SortedMap::new();
+fn read_share_states(store: &Store) -> Result<BTreeMap<ShareKey, ShareState>, ReadError> {
+    let mut states = BTreeMap::new();
     for_each_intact_record(store, SHARE_STATE_TOPIC, &mut |dir, record| {
         let key = record.key.as_deref().unwrap_or_default();
         let Some((key, value)) = decode_share_record(key, record.value.as_deref()) else {
@@ -76,8 +76,8 @@ fn read_share_states(store: &Store) -> Result<SortedMap<ShareKey, ShareState>, R
 }
 
 /// Returns the partitions whose state the group coordinator takes to exist.
-fn read_initialized(store: &Store) -> Result<SortedSet<ShareKey>, ReadError> {
-    let mut by_group = SortedMap::new();
+fn read_initialized(store: &Store) -> Result<BTreeSet<ShareKey>, ReadError> {
+    let mut by_group = BTreeMap::new();
     for_each_intact_record(store, layout::GROUPS_TOPIC, &mut |_, record| {
         let key = record.key.as_deref().unwrap_or_default();
         by_group.extend(decode_initialized_partitions(key, record.value.as_deref()));
@@ -90,7 +90,7 @@ fn read_initialized(store: &Store) -> Result<SortedSet<ShareKey>, ReadError> {
 fn state_dir_of(
     key: &ShareKey,
     loaded: &LoadedBroker,
-    logs: &SortedMap<(String, i32), ServedPartition>,
+    logs: &BTreeMap<(String, i32), ServedPartition>,
 ) -> Option<StorePath> {
     let count = logs
         .keys()
@@ -106,7 +106,7 @@ pub(super) fn local_start_offsets(
     store: &Store,
 ) -> Result<Vec<(PartitionDirName, i64)>, ReadError> {
     let states = read_share_states(store)?;
-    let mut local = SortedMap::new();
+    let mut local = BTreeMap::new();
     for dir in store.dirs().filter(|_| !states.is_empty()) {
         if let Some(name) = layout::parse_dir_name(dir.as_str(), &[])
             && let Some(id) = read_topic_id(store, dir)?
@@ -128,14 +128,14 @@ pub(super) fn share_group_rows(
     recovered: &Store,
     loaded: &LoadedBroker,
     release: &str,
-    logs: &SortedMap<(String, i32), ServedPartition>,
+    logs: &BTreeMap<(String, i32), ServedPartition>,
     findings: &mut FindingCollector,
 ) -> Result<Vec<GroupProgress>, ReadError> {
     let (before, after) = (read_share_states(input)?, read_share_states(recovered)?);
     let mut rows = Vec::new();
     let initialized = read_initialized(recovered)?;
     let can_reset = Release::parse(release).is_ok_and(|release| release.is_since("4.2"));
-    let keys: SortedSet<&ShareKey> = after
+    let keys: BTreeSet<&ShareKey> = after
         .keys()
         .chain(before.keys())
         .chain(&initialized)

@@ -7,7 +7,6 @@ use super::walk::{
     SegmentFile, legacy_message, list_segment_files, next_batch_ignoring_size_limit, none_if_thrown,
 };
 use crate::broker::RecoveryOptions;
-use crate::collections::Order;
 use crate::decode::java;
 use crate::kafka::format::batch;
 use crate::kafka::format::compression::Codec;
@@ -67,7 +66,7 @@ fn segments_sorted_by_partition<'s>(
     options: &RecoveryOptions,
 ) -> Vec<SegmentFile<'s>> {
     let mut segments = list_segment_files(store, options);
-    segments.order_by_cached_key(|segment| (segment.path.parent(), segment.path));
+    segments.sort_by_cached_key(|segment| (segment.path.parent(), segment.path));
     segments
 }
 

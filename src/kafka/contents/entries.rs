@@ -7,7 +7,6 @@
 use super::index_file::{IndexEntry, IndexFileKind, written_entry_count};
 use super::segment_log::{BatchWithOffsets, SegmentBatchLookup, SegmentLookup};
 use crate::broker::RecoveryOptions;
-use crate::collections::Order;
 use crate::contents::rows::{
     EntryRow, Explanation, FileEntryRange, QueueOrIndexEntryList, RecoveredLogState, TargetMessage,
 };
@@ -100,7 +99,7 @@ fn partition_index_paths(store: &Store, dir: &StorePath) -> Vec<StorePath> {
             (IndexFileKind::Aborted, _) => None,
         })
         .collect();
-    found.order();
+    found.sort();
     found.into_iter().map(|(_, path)| path).collect()
 }
 

@@ -7,7 +7,6 @@ use super::walk::{
     SegmentFile, list_segment_files, next_batch_ignoring_size_limit, none_if_thrown,
 };
 use crate::broker::RecoveryOptions;
-use crate::collections::SortedMap;
 use crate::contents::rows::{Explanation, RecoveredLogState, RowFate, TargetMessage};
 use crate::decode::num::{long_of, pos_of};
 use crate::facts;
@@ -18,6 +17,7 @@ use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::model::Location;
 use crate::model::replay::trace::StoreSnapshotPoint;
 use crate::store::{ReadError, Store, StorePath};
+use std::collections::BTreeMap;
 
 /// The size of an offset index entry as an array length: a relative offset and a position.
 const OFFSET_ENTRY_LEN: usize = 2 * size_of::<i32>();
@@ -28,7 +28,7 @@ pub(crate) struct SegmentLookup<'s> {
     known: &'s RecoveredLogState,
     image: StoreSnapshotPoint,
     axis: SegmentDiagramLayout,
-    segments: SortedMap<&'s StorePath, SegmentFile<'s>>,
+    segments: BTreeMap<&'s StorePath, SegmentFile<'s>>,
 }
 
 impl<'s> SegmentLookup<'s> {

@@ -5,7 +5,6 @@
 //! controllers before it loads its logs. Source: `MetadataLoader`, `MetadataBatchLoader`,
 //! `MetadataDelta#replay`.
 
-use crate::collections::{SortedMap, SortedSet};
 use crate::decode::num::u64_of;
 use crate::kafka::contents::next_batch::IntactBatchFinder;
 use crate::kafka::format::layout::{self, SnapshotState};
@@ -22,12 +21,12 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Clone, Debug, Default)]
 pub struct ClusterImage {
     /// The topics, by topic id.
-    topics: SortedMap<String, Topic>,
+    topics: BTreeMap<String, Topic>,
     topic_names: BTreeSet<String>,
     /// The ids of the topics that were deleted since the snapshot. A crash can leave their folders.
     pub(crate) removed_topic_ids: BTreeSet<String>,
     /// The replicas that were moved away since the snapshot, by topic id, partition and broker.
-    pub(crate) moved_replicas: SortedSet<(String, i64, i64)>,
+    pub(crate) moved_replicas: BTreeSet<(String, i64, i64)>,
     /// The first topic that a record creates although its name is in use.
     pub(crate) duplicate_topic: Option<String>,
     /// The timestamp of the last batch that was replayed from a segment.
@@ -59,11 +58,11 @@ pub struct ClusterImage {
     /// True if a `VotersRecord` lists the controllers, so that the settings need not.
     pub(crate) has_dynamic_quorum: bool,
     /// The id of the metadata directory of each voter of a dynamic quorum.
-    pub(crate) voter_directories: SortedMap<i64, String>,
+    pub(crate) voter_directories: BTreeMap<i64, String>,
     /// The leader epoch of the last replayed batch.
     pub(crate) last_epoch: i32,
     /// The epoch of each registered broker, by its id.
-    pub(crate) registered: SortedMap<i64, i64>,
+    pub(crate) registered: BTreeMap<i64, i64>,
     /// The id and the epoch in the first change to a registration that no record has created.
     pub(crate) lost_registration: Option<(i64, i64)>,
     /// The first producer id that no broker has been given.
@@ -82,7 +81,7 @@ type ConfigsByResource = BTreeMap<String, BTreeMap<String, String>>;
 #[derive(Clone, Debug, Default)]
 struct Topic {
     name: String,
-    partitions: SortedMap<i64, PartitionAssignment>,
+    partitions: BTreeMap<i64, PartitionAssignment>,
 }
 
 /// The replica assignment of a partition.
@@ -176,7 +175,7 @@ impl ClusterImage {
             .filter_map(|name| Some((layout::parse_raft_snapshot_name(name)?, name)))
             .filter(|(snapshot, _)| snapshot.state == SnapshotState::Complete)
             .max();
-        let segments: SortedMap<i64, StorePath> = names()
+        let segments: BTreeMap<i64, StorePath> = names()
             .filter(|name| name.ends_with(layout::LOG))
             .filter_map(|name| Some((layout::offset_from_name(name).ok()?, dir.join(name))))
             .collect();
@@ -237,7 +236,7 @@ impl ClusterImage {
     }
 
     /// Returns the ids of all topics.
-    pub(crate) fn topic_ids(&self) -> SortedSet<&str> {
+    pub(crate) fn topic_ids(&self) -> BTreeSet<&str> {
         self.topics.keys().map(String::as_str).collect()
     }
 
@@ -289,7 +288,7 @@ impl ClusterImage {
             self.has_dangling_record = true;
             self.duplicate_topic.get_or_insert_with(|| name.clone());
         }
-        let partitions = SortedMap::new();
+        let partitions = BTreeMap::new();
         self.topics
             .insert(topic_id_field(fields), Topic { name, partitions });
     }
@@ -441,7 +440,7 @@ impl MetadataReplay {
     fn replay_segments(
         &mut self,
         store: &Store,
-        segments: &SortedMap<i64, StorePath>,
+        segments: &BTreeMap<i64, StorePath>,
     ) -> Result<(), ReadError> {
         let start_offset = self.image.end;
         let first_segment = segments.range(..=start_offset).next_back();

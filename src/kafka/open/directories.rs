@@ -7,7 +7,6 @@
 
 use super::cluster::{has_partitions, read_node_id_text, read_property};
 use crate::broker::RecoveryOptions;
-use crate::collections::{SortedMap, SortedSet};
 use crate::facts;
 use crate::kafka::format::checkpoint;
 use crate::kafka::format::layout::{self, DirSuffix, META_PROPERTIES};
@@ -16,6 +15,7 @@ use crate::kafka::options::file::split_list;
 use crate::kafka::startup::batches::read_small_file;
 use crate::model::{Fact, Finding, Severity};
 use crate::store::{ReadAt, Store, StorePath};
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 /// The files of which every log directory has its own, and which a joined store merges.
@@ -60,7 +60,7 @@ pub(crate) fn main_directory_if_mergeable<'f>(
     };
     let used = folders.iter().find(|folder| has_partitions(input, folder));
     let (node, cluster) = node_and_cluster(used.unwrap_or(main))?;
-    let mut seen_partitions = SortedSet::new();
+    let mut seen_partitions = BTreeSet::new();
     for folder in folders {
         let (own_node, own_cluster) = node_and_cluster(folder)?;
         let is_for_metadata = folder == main && !has_partitions(input, folder);
@@ -206,7 +206,7 @@ pub(crate) fn merged_checkpoint_entries(
     store: &Store,
     path: &StorePath,
 ) -> Vec<(String, i32, i64)> {
-    let mut entries = SortedMap::new();
+    let mut entries = BTreeMap::new();
     for (_, directory) in store.directories.iter() {
         for (topic, partition, offset) in
             read_offset_checkpoint(directory, path).unwrap_or_default()

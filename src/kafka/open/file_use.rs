@@ -1,13 +1,13 @@
 //! Which permissions Kafka needs in a log directory. Any failed access takes the directory offline.
 
 use crate::broker::{RequiredAccessLookup, RequiredFileAccess};
-use crate::collections::SortedMap;
 use crate::kafka::format::layout;
 use crate::kafka::release::{IndexMmapTiming, ReleaseBehavior};
 use crate::kafka::startup::batches::read_small_file;
 use crate::kafka::startup::log_dir::parse_offset_checkpoint;
 use crate::model::ids::file_roles;
 use crate::store::{Store, StorePath};
+use std::collections::BTreeMap;
 
 /// The name endings of files that need no write permission, because the broker only reads them or
 /// replaces them by a rename.
@@ -30,7 +30,7 @@ pub(crate) fn file_access_classifier<'s>(
         IndexMmapTiming::Lazy | IndexMmapTiming::LazyOrOnClose => {
             recovery_point_segment_bases(store, policy)
         }
-        IndexMmapTiming::Eager | IndexMmapTiming::EagerRebuildingMissing => SortedMap::new(),
+        IndexMmapTiming::Eager | IndexMmapTiming::EagerRebuildingMissing => BTreeMap::new(),
     };
     Box::new(move |path| {
         let name = path.name();
@@ -52,7 +52,7 @@ pub(crate) fn file_access_classifier<'s>(
 fn recovery_point_segment_bases(
     store: &Store,
     policy: &ReleaseBehavior,
-) -> SortedMap<StorePath, i64> {
+) -> BTreeMap<StorePath, i64> {
     let checkpoint = store.get(&StorePath::new(layout::RECOVERY_POINTS));
     let bytes = checkpoint.and_then(|file| read_small_file(&**file).ok());
     let points = bytes.and_then(|bytes| parse_offset_checkpoint(&bytes, policy).ok());

@@ -6,7 +6,6 @@
 
 use super::cluster::{self, startup_refusal_finding};
 use crate::broker::RecoveryOptions;
-use crate::collections::{Order, SortedSet};
 use crate::decode::java;
 use crate::decode::properties::properties;
 use crate::decode::text::is_utf16;
@@ -121,7 +120,7 @@ fn find_id_conflict(
 ) -> Option<MetaPropertiesError> {
     let expected_cluster_id = all_ids.iter().find_map(|ids| ids.cluster.as_ref());
     let expected_node_id = configured_node_id.or_else(|| all_ids.iter().find_map(|ids| ids.node));
-    let mut directory_ids = SortedSet::new();
+    let mut directory_ids = BTreeSet::new();
     for ids in all_ids {
         if let Some(stored) = &ids.cluster
             && Some(stored) != expected_cluster_id
@@ -284,7 +283,7 @@ fn find_error_in_directories(input: &Store, folders: &[&StorePath]) -> Option<Me
             has_metadata_log: has_metadata_log(input, folder),
         })
         .collect();
-    dirs.order_by_key(|dir| !dir.has_metadata_log);
+    dirs.sort_by_key(|dir| !dir.has_metadata_log);
     find_meta_properties_error(&dirs, None)
 }
 

@@ -4,7 +4,6 @@
 use super::cluster::{is_kraft_meta_properties, read_node_id, read_property};
 use super::cluster_image::ClusterImage;
 use crate::broker::RecoveryOptions;
-use crate::collections::SortedSet;
 use crate::facts;
 use crate::kafka::format::layout::{self, DirSuffix, META_PROPERTIES};
 use crate::kafka::ids;
@@ -81,10 +80,10 @@ pub(crate) fn lists_directories(options: &RecoveryOptions) -> bool {
     !configured_directories(options).is_empty()
 }
 
-pub(crate) fn configured_directories(options: &RecoveryOptions) -> SortedSet<&str> {
+pub(crate) fn configured_directories(options: &RecoveryOptions) -> BTreeSet<&str> {
     let setting = |key| options.any_setting(key);
     let Some(data) = setting("log.dirs").or(setting("log.dir")) else {
-        return SortedSet::new();
+        return BTreeSet::new();
     };
     let metadata = setting("metadata.log.dir").map(|path| path.trim());
     let paths = split_list(data).chain(metadata);
@@ -92,7 +91,7 @@ pub(crate) fn configured_directories(options: &RecoveryOptions) -> SortedSet<&st
     paths.filter(|path| !path.is_empty()).collect()
 }
 
-fn directory_in_settings(store: &Store, configured: &SortedSet<&str>) -> Option<Finding> {
+fn directory_in_settings(store: &Store, configured: &BTreeSet<&str>) -> Option<Finding> {
     let provided = store.directories.len().max(1);
     if provided >= configured.len() {
         return None;

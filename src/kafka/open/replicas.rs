@@ -12,7 +12,6 @@ use super::cluster_image::{ClusterImage, PartitionAssignment};
 use super::preflight::{configured_voters, has_role};
 use super::server_properties::{CONTROLLER_LISTENERS, QUORUM_SERVERS};
 use crate::broker::RecoveryOptions;
-use crate::collections::SortedMap;
 use crate::decode::java;
 use crate::facts;
 use crate::kafka::format::layout;
@@ -24,12 +23,13 @@ use crate::model::ids::node_roles;
 use crate::model::result::basis::{Premise, PremiseState, ROLE_OUTDATED};
 use crate::model::result::effects::ReplicationRole;
 use crate::store::{Store, StorePath};
+use std::collections::BTreeMap;
 
 /// The replication state of this node's partitions and of its metadata log.
 #[derive(Clone)]
 pub(crate) struct NodeReplicationState {
     /// The state of each partition, by a name such as `orders-0`.
-    partitions: SortedMap<String, ReplicationRole>,
+    partitions: BTreeMap<String, ReplicationRole>,
     /// The state of any partition that the metadata does not list.
     unlisted_role: ReplicationRole,
     /// How the state of the partitions is known.
@@ -76,7 +76,7 @@ impl NodeReplicationState {
         let is_only_controller = node_id.is_some() && !voters.is_empty() && !has_other_controllers;
         let is_single_node = is_only_broker && is_only_controller;
 
-        let mut partitions = SortedMap::new();
+        let mut partitions = BTreeMap::new();
         let mut assigned = Vec::new();
         if let (Some(image), Some(node_id)) = (usable_image, node_id) {
             for (topic, _, partition, assignment) in image.partitions() {

@@ -4,7 +4,6 @@
 //! Source: `KafkaConfig#validateValues`, `CoreUtils#listenerListToEndPoints` (3.9, 4.1).
 
 use super::file::{VOTERS, ZOOKEEPER, is_provided, split_list};
-use crate::collections::SortedSet;
 use crate::decode::java;
 use crate::facts;
 use crate::model::{Fact, Finding};
@@ -109,7 +108,7 @@ fn setting_text<'s>(settings: &'s Settings, key: &str) -> &'s str {
 fn role_violation(settings: &Settings, is_since: IsSince<'_>) -> Option<SettingViolation> {
     let is_set = |key| !setting_text(settings, key).is_empty();
     let roles = || split_list(setting_text(settings, "process.roles"));
-    let repeats_role = roles().collect::<SortedSet<_>>().len() < roles().count();
+    let repeats_role = roles().collect::<BTreeSet<_>>().len() < roles().count();
     if repeats_role && is_since("2.8") && !is_since("4.2") {
         return Some(("process.roles", "ROLE ≠ ROLE"));
     }
@@ -223,7 +222,7 @@ fn listener_names(listeners: &[Listener<'_>]) -> BTreeSet<String> {
 
 /// Returns true if two listeners share a port, which only an IPv4 and an IPv6 address may do.
 fn has_shared_port(listeners: &[Listener<'_>]) -> bool {
-    let mut taken = SortedSet::new();
+    let mut taken = BTreeSet::new();
     let mut fixed = listeners.iter().filter(|listener| listener.port != 0);
     fixed.any(|listener| !taken.insert((listener.port, listener.host.contains(':'))))
 }

@@ -8,14 +8,13 @@ use super::format::layout;
 use super::release::ReleaseBehavior;
 pub use crate::broker::BadSetting;
 use crate::broker::RecoveryOptions;
-use crate::collections::{SortedMap, SortedSet};
 use crate::decode::java;
 use crate::decode::num::pos_of;
 use crate::model::result::outcome::{OptionsUsed, SettingSource};
 use crate::model::{Fact, Finding};
 use crate::store::inventory::{EntryKind, Inventory};
 use crate::store::{Store, StorePath};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
 /// Every setting of the broker, and every path that it writes.
@@ -26,12 +25,12 @@ pub(crate) static INVENTORY: LazyLock<Inventory> =
 #[derive(Clone, Debug)]
 pub(crate) struct Settings {
     default: TopicSettings,
-    topics: SortedMap<String, TopicSettings>,
+    topics: BTreeMap<String, TopicSettings>,
     /// The value of `offsets.retention.minutes`, if it is set.
     offsets_retention: Option<i64>,
     /// The configured expiration times for transactional ids and producer ids
     /// ([`EXPIRATION_SETTINGS`]), in milliseconds.
-    expirations: SortedMap<&'static str, i64>,
+    expirations: BTreeMap<&'static str, i64>,
     /// Producers whose last timestamp is at or before this time have expired.
     producers_since: Option<i64>,
 }
@@ -223,9 +222,9 @@ pub(super) struct ResolvedSettings {
 impl Settings {
     const KAFKA_DEFAULTS: Self = Self {
         default: TopicSettings::DEFAULT,
-        topics: SortedMap::new(),
+        topics: BTreeMap::new(),
         offsets_retention: None,
-        expirations: SortedMap::new(),
+        expirations: BTreeMap::new(),
         producers_since: None,
     };
 
@@ -384,7 +383,7 @@ pub(super) fn resolve_settings(
         settings.default.segment_index_bytes = size;
         assumed.insert(SEGMENT_INDEX_BYTES.to_owned(), SettingSource::Files);
     }
-    let mut ignored = SortedSet::new();
+    let mut ignored = BTreeSet::new();
     for (key, value) in &options.settings {
         if is_skipped_config_line(key, value, options) || INVENTORY.limit_setting(key).is_some() {
             continue;
@@ -492,7 +491,7 @@ fn preallocated_index_size(store: &Store) -> Option<i64> {
     let indexes = store.files();
     let indexes = indexes.filter(|(path, _)| !path.as_str().starts_with(layout::METADATA_DIR));
     let indexes = indexes.filter(|(path, _)| path.as_str().ends_with(layout::INDEX));
-    let last: SortedMap<StorePath, _> = indexes
+    let last: BTreeMap<StorePath, _> = indexes
         .map(|(path, file)| (path.parent(), (path, file)))
         .collect();
     last.into_values()

@@ -2,7 +2,6 @@
 //! those are read again.
 
 use crate::broker::RecoveryResult;
-use crate::collections::{SortedMap, SortedSet};
 use crate::kafka::analysis::consumer::{LoadedBroker, can_consume_next_batch};
 use crate::kafka::analysis::losses::ConsumerVisibleProblems;
 use crate::kafka::release::SegmentReadMode;
@@ -10,6 +9,7 @@ use crate::kafka::startup::BrokerException;
 use crate::kafka::startup::batches::BatchReader;
 use crate::model::result::losses::{Loss, LossFate};
 use crate::store::{ReadAt, ReadError, StorePath};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Counts the locations at which a consumer gets stuck, among the `damaged` records and the
 /// destroyed bytes in `problems`.
@@ -49,12 +49,12 @@ pub(crate) fn count_blocking_locations(
 }
 
 /// Returns the ascending positions of the damage that startup does not truncate, by file.
-pub(crate) fn damage_positions(damaged: &[Loss]) -> SortedMap<&StorePath, Vec<u64>> {
+pub(crate) fn damage_positions(damaged: &[Loss]) -> BTreeMap<&StorePath, Vec<u64>> {
     let is_there = |loss: &&Loss| matches!(loss.fate, LossFate::Damaged | LossFate::Gone);
     let places = damaged.iter().filter(is_there);
     let places = places.filter_map(|loss| loss.place.as_ref());
-    let places: SortedSet<_> = places.map(|place| (&place.file, place.offset)).collect();
-    let mut by_file: SortedMap<&StorePath, Vec<u64>> = SortedMap::new();
+    let places: BTreeSet<_> = places.map(|place| (&place.file, place.offset)).collect();
+    let mut by_file: BTreeMap<&StorePath, Vec<u64>> = BTreeMap::new();
     for (path, at) in places {
         by_file.entry(path).or_default().push(at);
     }

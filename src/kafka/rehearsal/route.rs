@@ -3,7 +3,6 @@
 //! A topic has one ID. The broker refuses to lead or follow a partition whose `partition.metadata`
 //! has another one, and gives ZooKeeper's ID to a partition that has none.
 
-use crate::collections::SortedMap;
 use crate::facts;
 use crate::kafka::analysis::consumer::{LoadedBroker, ServedPartition};
 use crate::kafka::format::layout::DirSuffix;
@@ -11,6 +10,7 @@ use crate::kafka::ids;
 use crate::kafka::open::cluster::is_zookeeper_directory;
 use crate::model::{Fact, Finding, Hazard, Location, Severity};
 use crate::store::Store;
+use std::collections::BTreeMap;
 
 /// Returns one finding for each topic whose partitions have several IDs. No file shows which of
 /// them ZooKeeper has.
@@ -18,7 +18,7 @@ pub(super) fn conflicting_id_findings(store: &Store, loaded: &LoadedBroker) -> V
     if !is_zookeeper_directory(store) || loaded.partitions.iter().any(|log| log.is_stray) {
         return Vec::new();
     }
-    let mut topics: SortedMap<&str, Vec<&ServedPartition>> = SortedMap::new();
+    let mut topics: BTreeMap<&str, Vec<&ServedPartition>> = BTreeMap::new();
     for log in &loaded.partitions {
         if log.name.mark == DirSuffix::None && log.topic_id.is_some() {
             topics.entry(&log.name.topic).or_default().push(log);

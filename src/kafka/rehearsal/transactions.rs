@@ -8,7 +8,6 @@
 //! A coordinator that has lost only its decision does end the transaction, but always aborts it.
 
 use super::producers::blocked_producers_finding;
-use crate::collections::SortedSet;
 use crate::facts;
 use crate::kafka::analysis::consumer::{LoadedBroker, OpenTransaction, ServedPartition};
 use crate::kafka::analysis::coordinator_log::{TransactionCoordinatorLog, TransactionDecision};
@@ -20,6 +19,7 @@ use crate::model::result::effects::ReplicationRole;
 use crate::model::result::partition::PartitionFate;
 use crate::model::{Fact, Finding, Hazard, Location, Severity};
 use crate::store::{ReadError, Store};
+use std::collections::BTreeSet;
 
 /// Returns one finding for each transaction that hangs, or whose commit is undone, and one for the
 /// blocked producers. `recovered` is the directory after startup.
@@ -135,7 +135,7 @@ fn first_outcome_after(
 /// Returns `store` without the stray partitions whose state no coordinator will load.
 fn without_stray_only_copies(store: &Store, partitions: &[ServedPartition]) -> Store {
     let strays = partitions.iter().filter(|log| log.is_stray_only_copy());
-    let stray_dirs = SortedSet::from_iter(strays.map(|log| &log.dir));
+    let stray_dirs = BTreeSet::from_iter(strays.map(|log| &log.dir));
     let mut served = store.clone();
     for (path, _) in store.files() {
         if stray_dirs.contains(&path.parent()) {

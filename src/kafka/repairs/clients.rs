@@ -1,7 +1,6 @@
 //! The notes of a plan about what producers and followers will see.
 
 use crate::broker::advisor::SimulatedStartup;
-use crate::collections::{SortedMap, SortedSet};
 use crate::facts;
 use crate::kafka::analysis::batch_limits::{BatchLimit, strictest_possible};
 use crate::kafka::analysis::consumer::{LoadedBroker, ServedPartition};
@@ -12,7 +11,7 @@ use crate::model::edit::Edit;
 use crate::model::result::losses::Loss;
 use crate::model::{Fact, Finding, Severity};
 use crate::store::{ReadError, Store, StorePath};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns a note for each rewritten segment whose padding needs a size limit that the files do not
 /// prove.
@@ -22,7 +21,7 @@ pub(crate) fn padding_notes(
 ) -> Result<Vec<Finding>, ReadError> {
     let edits = trial.remedies.iter().flat_map(|repair| &repair.edits);
     let writes = edits.filter(|edit| matches!(edit, Edit::Write { .. }));
-    let paths: SortedSet<&StorePath> = writes.filter_map(Edit::path).collect();
+    let paths: BTreeSet<&StorePath> = writes.filter_map(Edit::path).collect();
     let mut notes = Vec::new();
     for path in paths {
         let policy = strictest_possible(&loaded.policy, trial.edited, path);
@@ -45,7 +44,7 @@ pub(crate) fn padding_notes(
 
 /// The highest offset that each user partition loses for good, by topic and partition.
 #[derive(Default)]
-pub(crate) struct LastLostOffsets(SortedMap<String, BTreeMap<i32, i64>>);
+pub(crate) struct LastLostOffsets(BTreeMap<String, BTreeMap<i32, i64>>);
 
 impl LastLostOffsets {
     pub fn add(&mut self, loss: &Loss) {

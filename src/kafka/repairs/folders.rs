@@ -3,20 +3,19 @@
 use super::irreplaceable::is_own_file;
 use super::{is_segment_named_by_offset, topic_ids};
 use crate::broker::RecoveryOptions;
-use crate::collections::{SortedMap, SortedSet};
 use crate::kafka::format::{checkpoint, layout};
 use crate::kafka::open::directories::{CHECKPOINTS, read_offset_checkpoint};
 use crate::kafka::open::replicas::NodeReplicationState;
 use crate::kafka::startup::batches::read_small_file;
 use crate::model::result::plan::Repair;
 use crate::store::{ReadError, Store, StorePath};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns the repair that moves a partition at or below `rejected`, a folder that stops startup,
 /// to where the broker misses it. Returns `None` unless the files leave no doubt about both.
 pub(super) fn move_partition_back(
     store: &Store,
-    misplaced: &SortedMap<StorePath, StorePath>,
+    misplaced: &BTreeMap<StorePath, StorePath>,
     rejected: &StorePath,
 ) -> Option<Repair> {
     // A folder with these files is a log directory of its own, which must stay complete.
@@ -35,9 +34,9 @@ pub(super) fn move_partition_back(
 /// Returns the only folder that can be each missing partition, by the partition's name.
 pub(super) fn misplaced_partitions(
     store: &Store,
-) -> Result<SortedMap<StorePath, StorePath>, ReadError> {
+) -> Result<BTreeMap<StorePath, StorePath>, ReadError> {
     let missing = missing_partitions(store)?;
-    let mut claims: SortedMap<&str, Vec<StorePath>> = SortedMap::new();
+    let mut claims: BTreeMap<&str, Vec<StorePath>> = BTreeMap::new();
     for folder in unloadable_log_folders(store) {
         let id_file = store.get(&folder.join(layout::PARTITION_METADATA));
         let id_bytes = id_file.map(|file| read_small_file(&**file)).transpose()?;
@@ -65,9 +64,9 @@ pub(super) fn misplaced_partitions(
 
 /// Returns the partitions that have no folder, each with its topic id if that is known. They come
 /// from the metadata log, or else from the checkpoints.
-fn missing_partitions(store: &Store) -> Result<SortedMap<String, Option<String>>, ReadError> {
+fn missing_partitions(store: &Store) -> Result<BTreeMap<String, Option<String>>, ReadError> {
     let known = topic_ids(store)?.into_iter();
-    let mut known: SortedMap<_, _> = known.map(|(name, id)| (name, Some(id))).collect();
+    let mut known: BTreeMap<_, _> = known.map(|(name, id)| (name, Some(id))).collect();
     if known.is_empty() {
         let paths = CHECKPOINTS.map(StorePath::new);
         let entries = paths
@@ -81,7 +80,7 @@ fn missing_partitions(store: &Store) -> Result<SortedMap<String, Option<String>>
         NodeReplicationState::read(store, &RecoveryOptions::default()).assigned_partitions()
     {
         // The broker would delete the folder of another node's partition as a stray.
-        let assigned: SortedSet<&str> = assigned.iter().map(StorePath::as_str).collect();
+        let assigned: BTreeSet<&str> = assigned.iter().map(StorePath::as_str).collect();
         known.retain(|name, _| assigned.contains(name.as_str()));
     }
     known.insert(layout::METADATA_DIR.to_owned(), None);

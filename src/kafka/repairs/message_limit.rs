@@ -3,7 +3,6 @@
 
 use super::served_partitions;
 use crate::broker::RecoveryOptions;
-use crate::collections::SortedMap;
 use crate::decode::num::long_of;
 use crate::kafka::analysis::batch_limits::{BROKER_LIMIT_KEY, TOPIC_LIMIT_KEY};
 use crate::kafka::analysis::losses::input_segments;
@@ -34,7 +33,7 @@ pub(super) fn raise_message_size_limit(
     let Ok(resolved) = options::resolve_settings(options, store) else {
         return Ok(None);
     };
-    let mut needed_limits: SortedMap<&str, u64> = SortedMap::new();
+    let mut needed_limits: BTreeMap<&str, u64> = BTreeMap::new();
     for dir in served_partitions(store, policy) {
         let Some(name) = layout::parse_dir_name(dir.as_str(), &[]) else {
             continue;

@@ -39,7 +39,6 @@ use super::rehearsal::{damage_positions, is_decodable};
 use super::release::ReleaseBehavior;
 use super::startup::batches::read_small_file;
 use crate::broker::RecoveryOptions;
-use crate::collections::SortedMap;
 use crate::decode::num::u64_of;
 use crate::kafka::ids;
 use crate::kafka::startup::disks;
@@ -310,7 +309,7 @@ fn repair_partitions(
     let mut filler_edits = Vec::new();
     let mut has_lost_data = false;
     let mut log_ends = BTreeMap::new();
-    let mut restored_offsets = SortedMap::new();
+    let mut restored_offsets = BTreeMap::new();
     let coordinator = TransactionCoordinatorLog::new(store);
     for dir in served_partitions(store, policy) {
         let replication = replicas.partition_replication(&dir);

@@ -3,7 +3,6 @@
 use super::filler::{self, MissingBatchRange, TargetBroker};
 use super::removal;
 use super::segments::{self, SegmentRepairs};
-use crate::collections::Order;
 use crate::kafka::analysis::coordinator_log::TransactionCoordinatorLog;
 use crate::kafka::analysis::losses::input_segments;
 use crate::kafka::analysis::offset_evidence::{scan_known_offsets, scan_offsets};
@@ -53,7 +52,7 @@ pub(super) fn repair_partition(
     let has_new_holes = !holes.is_empty();
     let outdated = &repaired.outdated_fillers;
     holes.extend(removal::holes_for_outdated_fillers(store, outdated)?);
-    holes.order_by_cached_key(|hole| (hole.path.clone(), hole.position));
+    holes.sort_by_cached_key(|hole| (hole.path.clone(), hole.position));
 
     let only_replaces_fillers = !is_damaged && !has_new_holes;
     let edits = filler::close_holes(restored, broker, &holes)?;

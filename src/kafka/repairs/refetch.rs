@@ -2,13 +2,13 @@
 //! only what follows its own log end.
 
 use super::irreplaceable::is_own_file;
-use crate::collections::SortedMap;
 use crate::kafka::format::layout;
 use crate::kafka::ids;
 use crate::model::edit::Edit;
 use crate::model::result::losses::Loss;
 use crate::model::result::plan::Repair;
 use crate::store::{Store, StorePath};
+use std::collections::BTreeMap;
 
 /// Truncates each partition at its first damaged record. `damaged` holds the damaged records that
 /// startup would keep on followers.
@@ -17,7 +17,7 @@ pub(super) fn truncate_at_first_damage<'l>(
     damaged: impl Iterator<Item = &'l Loss>,
 ) -> Option<Repair> {
     let mut remedy = Repair::new(ids::REPAIR_REFETCH_PARTITIONS, Vec::new());
-    let mut first: SortedMap<StorePath, &Loss> = SortedMap::new();
+    let mut first: BTreeMap<StorePath, &Loss> = BTreeMap::new();
     for loss in damaged {
         remedy.restores = remedy.restores.saturating_add(loss.messages());
         let known = first.entry(partition_dir_of(loss)).or_insert(loss);

@@ -8,7 +8,6 @@ use super::{
     repair_for_loaded_broker, repair_partitions, tiered_epochs, topic_ids,
 };
 use crate::broker::RecoveryOptions;
-use crate::collections::{SortedMap, SortedSet};
 use crate::kafka::analysis::offset_evidence::intact_batch_at;
 use crate::kafka::format::layout;
 use crate::kafka::open::replicas::{NodeReplicationState, is_broker_only};
@@ -24,7 +23,7 @@ use crate::model::result::effects::ReplicationRole;
 use crate::model::result::plan::Repair;
 use crate::model::{Location, Outcome};
 use crate::store::{ReadError, Store, StorePath};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns one repair for the file or folder that stops startup, and for all others of its kind.
 /// Failures of other kinds are left out, because the first may have caused them. If no step fails
@@ -59,7 +58,7 @@ pub(crate) fn repair_for_failed_startup(
     // An index that this startup has just rebuilt cannot be the cause of the failure, so in that
     // case the segment is repaired instead.
     let steps = outcome.trace.steps.iter();
-    let rebuilt: SortedSet<&StorePath> = steps
+    let rebuilt: BTreeSet<&StorePath> = steps
         .filter(|step| step.kind == StepKind::Rebuild)
         .filter_map(|step| Some(&step.place.as_ref()?.file))
         .collect();
@@ -111,7 +110,7 @@ fn rejected_like_first(
         Vec::new()
     };
     places.extend(misnamed.iter().map(|path| Location::whole(path, 0)));
-    let mut seen = SortedSet::new();
+    let mut seen = BTreeSet::new();
     places.retain(|place| seen.insert(place.file.clone()));
     places
 }
@@ -161,7 +160,7 @@ fn repair_rejected_files(
         store,
         broker,
         topic_ids: BTreeMap::new(),
-        homes: SortedMap::new(),
+        homes: BTreeMap::new(),
     };
     if paths().any(|path| path.name() == layout::PARTITION_METADATA) {
         repairer.topic_ids = topic_ids(store)?;
@@ -185,7 +184,7 @@ struct FileRepairer<'a> {
     broker: TargetBroker<'a>,
     topic_ids: BTreeMap<String, String>,
     /// The folder of each missing partition that was moved or renamed, by the partition's name.
-    homes: SortedMap<StorePath, StorePath>,
+    homes: BTreeMap<StorePath, StorePath>,
 }
 
 impl FileRepairer<'_> {

@@ -6,7 +6,6 @@
 //! those segments back.
 
 use crate::broker::RecoveryOptions;
-use crate::collections::SortedSet;
 use crate::facts;
 use crate::kafka::analysis::intact_batches::for_each_intact_batch;
 use crate::kafka::analysis::remote_segments::{RemoteLog, read_remote_logs};
@@ -23,7 +22,7 @@ use crate::model::edit::{Edit, HexBytes};
 use crate::model::result::plan::Repair;
 use crate::model::{Finding, Location, Severity};
 use crate::store::{ReadError, Store, StorePath};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns the repair that rebuilds the epoch files at `paths`. It leaves out those of partitions
 /// that are not tiered, or whose epochs the files do not determine.
@@ -151,7 +150,7 @@ fn possibly_tiered<'p>(
     }
     let image = ClusterImage::read(store)?;
     let current = image.iter().filter(|image| !image.may_be_outdated());
-    let with_known_settings: SortedSet<&str> = current
+    let with_known_settings: BTreeSet<&str> = current
         .flat_map(|image| image.partitions().map(|(topic, ..)| topic))
         .collect();
     let has_tiered_storage = uses_tiered_storage(store);

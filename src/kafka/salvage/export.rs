@@ -5,7 +5,6 @@ use super::skipped::SkippedRanges;
 use super::truncation::truncated_segments;
 use crate::broker::salvage::{ExportSelection, ExportSummary};
 use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::collections::{Order, SortedMap};
 use crate::contents::filter::{Filter, RecordBytes};
 use crate::contents::rows::{BatchRecord, MessageRow, RecoveredLogState, RowContent};
 use crate::decode::num::{long_of, pos_of, u64_of};
@@ -36,6 +35,7 @@ use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use serde::Serialize;
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 
 /// One line of the export; see docs/json.md.
 #[derive(Serialize)]
@@ -149,8 +149,8 @@ impl BatchToExport<'_> {
 /// The offsets that select and annotate the exported records, by partition.
 struct PartitionOffsets<'p> {
     /// The lost offsets, or `None` if the export is not limited to them.
-    lost: Option<SortedMap<StorePath, OffsetSet>>,
-    log_starts: SortedMap<&'p StorePath, i64>,
+    lost: Option<BTreeMap<StorePath, OffsetSet>>,
+    log_starts: BTreeMap<&'p StorePath, i64>,
     committed: losses::CommittedOffsetRanges,
 }
 
@@ -198,7 +198,7 @@ pub(super) fn export(
     // Lost records are exported even if startup moves the log start offset past them.
     let log_starts = match loaded {
         Some(loaded) if !selection.only_lost => log_start_offsets(loaded),
-        _ => SortedMap::new(),
+        _ => BTreeMap::new(),
     };
     let offsets = PartitionOffsets {
         lost,
@@ -227,7 +227,7 @@ pub(super) fn export(
     Ok(exporter.summary)
 }
 
-fn log_start_offsets(loaded: &LoadedBroker) -> SortedMap<&StorePath, i64> {
+fn log_start_offsets(loaded: &LoadedBroker) -> BTreeMap<&StorePath, i64> {
     loaded
         .partitions
         .iter()
@@ -243,15 +243,15 @@ fn select_lost_offsets(
     options: &RecoveryOptions,
     summary: &mut ExportSummary,
     progress: &mut dyn FnMut(Progress),
-) -> Result<SortedMap<StorePath, OffsetSet>, ReadError> {
-    let mut lost = SortedMap::new();
+) -> Result<BTreeMap<StorePath, OffsetSet>, ReadError> {
+    let mut lost = BTreeMap::new();
     let select = &mut |loss| add_loss_to_export_selection(&mut lost, summary, &loss);
     advisor::scan_losses(store, recovery, options, select, progress)?;
     Ok(lost)
 }
 
 fn add_loss_to_export_selection(
-    lost: &mut SortedMap<StorePath, OffsetSet>,
+    lost: &mut BTreeMap<StorePath, OffsetSet>,
     summary: &mut ExportSummary,
     loss: &Loss,
 ) {
@@ -279,7 +279,7 @@ fn user_partitions(store: &Store) -> Vec<(PartitionDirName, &StorePath)> {
         let is_internal = topics::is_internal(&name.topic) || name.topic == layout::METADATA_TOPIC;
         !is_internal && matches!(name.mark, DirSuffix::None | DirSuffix::Stray)
     });
-    partitions.order_by_cached_key(|(name, _)| {
+    partitions.sort_by_cached_key(|(name, _)| {
         (
             name.topic.clone(),
             name.partition,

@@ -9,7 +9,6 @@ use crate::broker::salvage::{
     LogCopies, LogEntry, LogEntryIterator, LogEntryOrDamage, LogGap, LogReplica, LogReplicationInfo,
 };
 use crate::broker::staging::Staging;
-use crate::collections::SortedSet;
 use crate::contents::filter::{Filter, TextPattern};
 use crate::decode::num::pos_of;
 use crate::kafka::analysis::absent::lost_start;
@@ -113,7 +112,7 @@ fn count_user_topics(image: &ClusterImage) -> usize {
     let names = image.partitions().map(|(topic, ..)| topic);
     names
         .filter(|topic| !topics::is_internal(topic))
-        .collect::<SortedSet<_>>()
+        .collect::<BTreeSet<_>>()
         .len()
 }
 

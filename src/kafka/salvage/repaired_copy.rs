@@ -6,7 +6,6 @@
 
 use crate::broker::RecoveryOptions;
 use crate::broker::repaired_copy::{CopyLayout, PathEntry, PathSetting, PlannedDirectory};
-use crate::collections::{SortedMap, SortedSet};
 use crate::kafka::format::checkpoint;
 use crate::kafka::format::layout::{self, DirSuffix};
 use crate::kafka::open::cluster::read_node_id;
@@ -19,7 +18,7 @@ use crate::kafka::startup::batches::read_small_file;
 use crate::model::edit::{self, Edit};
 use crate::model::result::plan::Plan;
 use crate::store::{ReadError, Store, StorePath};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 const LOG_DIRS: &str = "log.dirs";
 const METADATA_LOG_DIR: &str = "metadata.log.dir";
@@ -90,7 +89,7 @@ fn divide_steps<'s>(
         .collect();
     let steps: Vec<Edit> = plan.steps().cloned().collect();
     // A renamed file or folder stays in its directory, where its new name does not exist yet.
-    let mut owners_after_rename: SortedMap<StorePath, usize> = SortedMap::new();
+    let mut owners_after_rename: BTreeMap<StorePath, usize> = BTreeMap::new();
     let mut repaired_store: Option<Store> = None;
     for step in &steps {
         let Some(path) = step.path() else { continue };
@@ -200,7 +199,7 @@ fn shared_file_step(
 fn entries_of(
     directory: &Store,
     entries: impl IntoIterator<Item = (String, i32, i64)>,
-) -> SortedSet<(String, i32, i64)> {
+) -> BTreeSet<(String, i32, i64)> {
     // A plan can move a stray partition back.
     let names = directory
         .dirs()
@@ -294,7 +293,7 @@ fn has_every_assigned_partition(store: &Store) -> Result<bool, ReadError> {
     else {
         return Ok(false);
     };
-    let mut known = SortedSet::new();
+    let mut known = BTreeSet::new();
     for name in CHECKPOINTS {
         let Some(file) = store.get(&StorePath::new(name)) else {
             continue;

@@ -3,11 +3,11 @@
 //! Offsets do not show damage in a compacted log or at the end of a log, and bytes do not show a
 //! segment's zeroed end. Both are therefore counted, and the higher count is taken.
 
-use crate::collections::SortedMap;
 use crate::kafka::analysis::offset_evidence::InputSegment;
 use crate::kafka::startup::batches::LocatedBatchHeader;
 use crate::store::find::end_of_data;
 use crate::store::{ReadError, StorePath};
+use std::collections::BTreeMap;
 
 #[derive(Default)]
 pub(super) struct SkippedRanges {
@@ -15,7 +15,7 @@ pub(super) struct SkippedRanges {
     by_bytes: u64,
     is_in_damage: bool,
     /// The end of the last intact batch in each segment.
-    intact_ends: SortedMap<StorePath, u64>,
+    intact_ends: BTreeMap<StorePath, u64>,
 }
 
 impl SkippedRanges {

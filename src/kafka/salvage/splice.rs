@@ -6,7 +6,6 @@
 
 use crate::broker::replication::{PieceOrigin, Splice, end_of};
 use crate::broker::staging::Staging;
-use crate::collections::SortedMap;
 use crate::decode::Cursor;
 use crate::decode::num::{java_int, pos_of, u64_of, usize_of};
 use crate::kafka::analysis::offset_evidence::InputSegment;
@@ -15,6 +14,7 @@ use crate::kafka::format::{checkpoint, layout};
 use crate::model::Location;
 use crate::store::spliced::{FileSlice, SplicedFile};
 use crate::store::{ReadAt, ReadError, Store, StorePath};
+use std::collections::BTreeMap;
 
 /// The most bytes, and the most offsets, of a segment that grows. An index holds both in 31 bits.
 const MAX_SEGMENT_SPAN: u64 = 1 << 30;
@@ -116,12 +116,12 @@ struct NewSegments<'s> {
     splice: &'s Splice<'s>,
     old: &'s [InputSegment],
     /// The content by base offset. Batches are appended to the last segment.
-    files: SortedMap<i64, SplicedFile>,
+    files: BTreeMap<i64, SplicedFile>,
 }
 
 impl<'s> NewSegments<'s> {
     fn starting(splice: &'s Splice<'s>, old: &'s [InputSegment], staging: &Staging) -> Self {
-        let mut files = SortedMap::new();
+        let mut files = BTreeMap::new();
         let start = splice.patch.offsets.start;
         match (old.first(), splice.previous) {
             (Some(first), Some(previous)) => {
@@ -202,7 +202,7 @@ impl<'s> NewSegments<'s> {
 
     /// Appends the batches after the splice. Missing offsets before them stay visible: as the old
     /// bytes if a filler fits there, and otherwise as a gap between two segments.
-    fn finish(mut self, staging: &Staging) -> SortedMap<i64, SplicedFile> {
+    fn finish(mut self, staging: &Staging) -> BTreeMap<i64, SplicedFile> {
         let (Some(next), patch) = (self.splice.next, self.splice.patch) else {
             return self.files;
         };

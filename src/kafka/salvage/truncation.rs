@@ -9,7 +9,6 @@
 //! offset went back, while the record that it had consumed last is newer than that commit.
 
 use crate::broker::RecoveryOptions;
-use crate::collections::{Order, SortedMap};
 use crate::contents::rows::RecoveredLogState;
 use crate::decode::num::pos_of;
 use crate::facts;
@@ -30,7 +29,7 @@ use crate::model::history::MAX_LISTED;
 use crate::model::replay::trace::StoreSnapshotPoint;
 use crate::model::{Fact, Finding, Location, Scope, Severity};
 use crate::store::{ReadError, Store, StorePath};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Record timestamps come from the producer's clock, which may be ahead of the broker's by this
 /// much.
@@ -40,7 +39,7 @@ const CLOCK_SKEW_MS: i64 = 5000;
 const MAX_DATED_EPOCHS: usize = 4;
 
 /// Maps a truncation offset and a group to that group's highest commit past the truncation.
-type CommitsPastTruncation = SortedMap<(i64, String), CommittedOffset>;
+type CommitsPastTruncation = BTreeMap<(i64, String), CommittedOffset>;
 
 /// A committed offset, with the time of its commit.
 #[derive(Clone, Copy, Default)]
@@ -72,7 +71,7 @@ pub(super) fn earlier_truncation_findings(
     let is_of_users = |dir: &&StorePath| {
         layout::parse_dir_name(dir.as_str(), &[]).is_some_and(|name| !name.topic.starts_with("__"))
     };
-    let mut epochs: SortedMap<&str, LeaderEpochs> = SortedMap::new();
+    let mut epochs: BTreeMap<&str, LeaderEpochs> = BTreeMap::new();
     let mut findings = Vec::new();
     for dir in store.dirs().filter(is_of_users) {
         findings.extend(deleted_segments_finding(store, dir, read_mode)?);
@@ -90,15 +89,15 @@ pub(super) fn earlier_truncation_findings(
 fn reused_offset_findings(
     store: &Store,
     options: &RecoveryOptions,
-    epochs: &SortedMap<&str, LeaderEpochs>,
+    epochs: &BTreeMap<&str, LeaderEpochs>,
 ) -> Result<Vec<Finding>, ReadError> {
     let recovered = RecoveredLogState::default();
     let mut search = TruncationSearch {
         store,
         logs: SegmentLookup::new(store, &recovered, options, StoreSnapshotPoint::Before),
-        epoch_start_times: SortedMap::new(),
-        previous_commits: SortedMap::new(),
-        evidence: SortedMap::new(),
+        epoch_start_times: BTreeMap::new(),
+        previous_commits: BTreeMap::new(),
+        evidence: BTreeMap::new(),
     };
     for_each_offset_commit(store, options, &mut |commit| {
         // A group also commits offsets for partitions that are not on this node.
@@ -119,10 +118,10 @@ struct TruncationSearch<'s> {
     store: &'s Store,
     logs: SegmentLookup<'s>,
     /// The result of [`recent_epoch_start_times`], by partition.
-    epoch_start_times: SortedMap<String, Vec<(i64, i64)>>,
+    epoch_start_times: BTreeMap<String, Vec<(i64, i64)>>,
     /// The latest commit so far, by partition and group.
-    previous_commits: SortedMap<(String, String), CommittedOffset>,
-    evidence: SortedMap<String, CommitsPastTruncation>,
+    previous_commits: BTreeMap<(String, String), CommittedOffset>,
+    evidence: BTreeMap<String, CommitsPastTruncation>,
 }
 
 impl TruncationSearch<'_> {
@@ -397,7 +396,7 @@ pub(super) fn truncated_segments(
             truncated.push(segment);
         }
     }
-    truncated.order_by_key(|segment| segment.base);
+    truncated.sort_by_key(|segment| segment.base);
     Ok(truncated)
 }
 

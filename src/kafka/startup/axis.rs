@@ -3,12 +3,12 @@
 //! has its own, and a batch of any size can hold one offset or thousands.
 
 use super::load_log::PartitionLog;
-use crate::collections::SortedMap;
 use crate::decode::num::long_of;
 use crate::kafka::format::layout;
 use crate::model::replay::map::{Lane, LaneKind, MapFile, StoreMap};
 use crate::model::replay::trace::{Change, LaneEnd, LaneMove};
 use crate::store::{Store, StorePath};
+use std::collections::BTreeMap;
 
 /// The position of every segment file in the diagram of the store's files, where all segments are
 /// drawn end to end on one byte axis.
@@ -17,9 +17,9 @@ pub(crate) struct SegmentDiagramLayout {
     before: StoreMap,
     /// For each segment file: its index in the diagram's file list, and the byte position at which
     /// it starts on the diagram's axis.
-    files: SortedMap<StorePath, (usize, i64)>,
+    files: BTreeMap<StorePath, (usize, i64)>,
     /// The index of each partition's row in the diagram of the store's files.
-    lanes: SortedMap<StorePath, usize>,
+    lanes: BTreeMap<StorePath, usize>,
     bytes: u64,
 }
 

@@ -7,7 +7,6 @@ use super::observations::{CheckpointOffsets, LoadFailure, OffsetCheckpoint, Part
 use super::segment::segment_base_offsets_between;
 use super::{BrokerException, ExceptionDetails, StartupContext, StartupResult};
 use super::{disks, server_log};
-use crate::collections::{Order, SortedMap, SortedSet};
 use crate::facts;
 use crate::kafka::format::checkpoint::{self, TextFileError, offset_entry};
 use crate::kafka::format::layout::{self, DirSuffix, PartitionDirName};
@@ -15,6 +14,7 @@ use crate::kafka::release::{DeletedDirParsing, ReleaseBehavior};
 use crate::kafka::rules;
 use crate::model::{Fact, Location, Rule};
 use crate::store::{Store, StorePath};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A partition folder with its parsed name, or with the exception that loading it will throw.
 type PartitionDir = (StorePath, Result<PartitionDirName, ExceptionDetails>);
@@ -156,7 +156,7 @@ impl StartupContext<'_> {
                 segments.push((base_offset, self.disk.size(file)));
             }
         }
-        segments.order();
+        segments.sort();
         let first_later =
             segments.partition_point(|(base_offset, _)| *base_offset <= recovery_point);
         let unflushed = segments.iter().skip(first_later.saturating_sub(1));
@@ -499,7 +499,7 @@ impl StartupContext<'_> {
         if !self.is_rule_enabled(&rules::STOP_CHECKPOINT) {
             return Ok(());
         }
-        let mut offsets = SortedMap::new();
+        let mut offsets = BTreeMap::new();
         for log in self.logs.iter().filter(|log| is_live(log)) {
             if let Some(offset) = offset_of(log) {
                 offsets.insert((log.name.topic.clone(), log.name.partition), offset);
@@ -654,7 +654,7 @@ pub(crate) fn parse_offset_checkpoint(
         None => entries.len(),
         Some(_) => {
             let partitions = entries.iter().map(|(topic, id, _)| (topic, id));
-            partitions.collect::<SortedSet<_>>().len()
+            partitions.collect::<BTreeSet<_>>().len()
         }
     };
     let entries = checkpoint::counted_entries(bytes, offset_entry, count)?;

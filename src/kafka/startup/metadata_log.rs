@@ -13,7 +13,6 @@ use super::{
     BrokerException, ExceptionDetails, StartupContext, StartupResult, bad_file_name_exception,
     fatal_exception_at,
 };
-use crate::collections::{SortedMap, SortedSet};
 use crate::facts;
 use crate::kafka::format::batch::{BatchHeader, HEADER_TO_MAGIC};
 use crate::kafka::format::layout::{
@@ -26,6 +25,7 @@ use crate::kafka::release::SupportedRelease;
 use crate::kafka::rules;
 use crate::model::{Facts, Location, Rule};
 use crate::store::{ReadAt, StorePath};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The state from which the metadata log is loaded. Kafka ignores the clean shutdown file and the
 /// checkpoints for this log, so all its segments are always recovered.
@@ -38,7 +38,7 @@ const ALL_UNFLUSHED: CheckpointedState = CheckpointedState {
 };
 
 /// The metadata snapshots, oldest first.
-type RaftSnapshots = SortedMap<RaftSnapshotName, StorePath>;
+type RaftSnapshots = BTreeMap<RaftSnapshotName, StorePath>;
 
 impl StartupContext<'_> {
     /// Recovers the metadata log and initialises the Raft state.
@@ -223,7 +223,7 @@ impl StartupContext<'_> {
     /// Reproduces `maybeLoadLog`: the node reads from the snapshot to the log end offset. If an
     /// empty last segment follows a gap, no batch reaches that offset and the node loops forever.
     fn read_metadata_to_end(&mut self, log: &mut PartitionLog, mut next: i64) -> StartupResult {
-        let mut visited = SortedSet::new();
+        let mut visited = BTreeSet::new();
         while self.rule_applies(&rules::RAFT_READ_STUCK, next < log.log_end) {
             if !visited.insert(next) {
                 let facts = facts! { next = next, end = log.log_end };

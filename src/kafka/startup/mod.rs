@@ -43,7 +43,6 @@ use super::format::checkpoint::TextFileError;
 use super::options::Settings;
 use super::release::{ReleaseBehavior, SupportedRelease};
 use super::rules;
-use crate::collections::{SortedMap, SortedSet};
 use crate::decode::text::is_utf16;
 use crate::facts;
 use crate::model::replay::trace::{Change, TraceRecorder};
@@ -56,6 +55,7 @@ use crate::store::{ReadError, Store, StorePath};
 use axis::SegmentDiagramLayout;
 use load_log::PartitionLog;
 use observations::StartupObservations;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The details of a simulated broker exception: the branch of the broker's code that threw
 /// (`rule`), the file location, and the values for the error message (`facts`).
@@ -188,7 +188,7 @@ pub(crate) struct StartupContext<'s> {
     /// The files that the broker's scheduler writes after loading, with their contents.
     pub(crate) scheduled_writes: Vec<(StorePath, Vec<u8>)>,
     /// The directories that were marked offline. `None` stands for the entire store.
-    marked_offline: SortedSet<Option<StorePath>>,
+    marked_offline: BTreeSet<Option<StorePath>>,
     /// The first failure that took the directory offline.
     pub(crate) offline: Option<ExceptionDetails>,
     pub(crate) observations: StartupObservations,
@@ -241,14 +241,14 @@ impl<'s> StartupContext<'s> {
             metadata_log: None,
             counts: EntryCounts::default(),
             scheduled_writes: Vec::new(),
-            marked_offline: SortedSet::new(),
+            marked_offline: BTreeSet::new(),
             offline: None,
             observations: StartupObservations::default(),
         }
     }
 
     /// Returns every loaded log, including the metadata log, by folder.
-    pub(crate) fn loaded_logs(&self) -> SortedMap<&StorePath, &PartitionLog> {
+    pub(crate) fn loaded_logs(&self) -> BTreeMap<&StorePath, &PartitionLog> {
         let all = self.logs.iter().chain(&self.metadata_log);
         all.map(|log| (&log.dir, log)).collect()
     }

@@ -2,7 +2,6 @@
 //! longer shows.
 
 use super::StartupContext;
-use crate::collections::{SortedMap, SortedSet};
 use crate::model::Rule;
 use crate::store::{ReadAt, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,7 +17,7 @@ pub(crate) struct StartupObservations {
     pub log_starts: OffsetCheckpoint,
     /// Every partition that startup tried to load, in order.
     pub partition_loads: Vec<PartitionLoadOutcome>,
-    pub walks: SortedMap<StorePath, (Vec<i64>, Vec<i64>)>,
+    pub walks: BTreeMap<StorePath, (Vec<i64>, Vec<i64>)>,
     /// The ids of the expired producers. It is a set because one producer can write to many
     /// partitions.
     pub expired_producers: BTreeSet<i64>,
@@ -65,7 +64,7 @@ impl StartupObservations {
     /// corrupt.
     pub fn indexes_rebuilt(&self, dir: &StorePath) -> usize {
         self.walks.get(dir).map_or(0, |(_, rebuilt)| {
-            rebuilt.iter().collect::<SortedSet<_>>().len()
+            rebuilt.iter().collect::<BTreeSet<_>>().len()
         })
     }
 

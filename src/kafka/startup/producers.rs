@@ -7,7 +7,6 @@ use super::batches::{
 };
 use super::segment::Segments;
 use super::{BrokerException, ExceptionDetails, StartupContext, StartupResult, fatal_exception_at};
-use crate::collections::{Order, SortedMap};
 use crate::decode::num::{java_int, u64_of};
 use crate::facts;
 use crate::kafka::format::batch::{CONTROL, NO_SEQUENCE, TRANSACTIONAL};
@@ -19,7 +18,7 @@ use crate::kafka::release::{ProducerHashTableKind, ProducerQuirks};
 use crate::kafka::rules;
 use crate::model::{Fact, Location};
 use crate::store::StorePath;
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 
 /// The number of recent batches that are kept per producer to detect duplicates.
 pub(super) const BATCHES_KEPT: usize = 5;
@@ -328,7 +327,7 @@ impl ProducerAppendInfo {
 }
 
 /// Maps a transaction's first offset to its producer id and, once it has ended, its last offset.
-type TransactionsByOffset = SortedMap<i64, (i64, Option<i64>)>;
+type TransactionsByOffset = BTreeMap<i64, (i64, Option<i64>)>;
 
 /// The producer state of one partition.
 pub(crate) struct ProducerState {
@@ -349,7 +348,7 @@ pub(crate) struct ProducerState {
 }
 
 /// The producer snapshot files, by offset.
-pub(crate) type ProducerSnapshots = SortedMap<i64, StorePath>;
+pub(crate) type ProducerSnapshots = BTreeMap<i64, StorePath>;
 
 impl ProducerState {
     /// Creates an empty state and lists the snapshot files in `dir`.
@@ -369,7 +368,7 @@ impl ProducerState {
             slots: 16,
             ongoing_txns: TransactionsByOffset::new(),
             unreplicated_txns: TransactionsByOffset::new(),
-            snapshots: SortedMap::new(),
+            snapshots: BTreeMap::new(),
             end_offset: 0,
             last_snapshot_offset: 0,
         }
@@ -386,7 +385,7 @@ impl ProducerState {
     }
 
     /// Returns the producers by id.
-    pub fn by_id(&self) -> SortedMap<i64, &ProducerEntry> {
+    pub fn by_id(&self) -> BTreeMap<i64, &ProducerEntry> {
         self.entries
             .iter()
             .map(|(id, entry)| (*id, entry))
@@ -698,15 +697,15 @@ impl ProducerState {
             // newest entry.
             ProducerHashTableKind::Scala2_12 => {
                 entries.reverse();
-                entries.order_by_cached_key(|entry| std::cmp::Reverse(slot(entry)));
+                entries.sort_by_cached_key(|entry| std::cmp::Reverse(slot(entry)));
             }
             // Scala 2.13 keeps each slot sorted by hash.
-            ProducerHashTableKind::Scala2_13 => entries.order_by_cached_key(|entry| {
+            ProducerHashTableKind::Scala2_13 => entries.sort_by_cached_key(|entry| {
                 let hash = spread_hash(java_long_hash(entry.producer_id));
                 (slot(entry), hash.cast_signed())
             }),
             // Java iterates within a slot from the oldest entry.
-            ProducerHashTableKind::Java => entries.order_by_cached_key(slot),
+            ProducerHashTableKind::Java => entries.sort_by_cached_key(slot),
         }
         entries
     }
@@ -767,7 +766,7 @@ fn list_producer_snapshots(
     broker: &StartupContext<'_>,
     dir: &StorePath,
 ) -> StartupResult<ProducerSnapshots> {
-    let mut snapshots = SortedMap::new();
+    let mut snapshots = BTreeMap::new();
     for name in broker.disk.names_in(dir) {
         if name.ends_with(layout::SNAPSHOT) {
             let path = dir.join(&name);

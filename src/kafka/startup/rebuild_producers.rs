@@ -5,13 +5,13 @@ use super::producers::{ProducerAppendInfo, ProducerState};
 use super::segment::{LogSegment, Segments, segment_base_offsets_between};
 use super::server_log;
 use super::{StartupContext, StartupResult, fatal_exception_at};
-use crate::collections::SortedMap;
 use crate::facts;
 use crate::kafka::format::batch::NO_PRODUCER_ID;
 use crate::kafka::release::ReplaySnapshotPolicy;
 use crate::kafka::rules;
 use crate::model::Location;
 use crate::store::StorePath;
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// The fetch size that the broker passes for no limit: Java's `Integer.MAX_VALUE`.
@@ -197,7 +197,7 @@ fn replay_producer_batches(
     let Range { start, end } = byte_range;
     let mut batches = BatchReader::new(&*file, &path, start, end)
         .with_parallel_crc_verification(&*file, byte_range);
-    let mut pending_by_producer: SortedMap<i64, ProducerAppendInfo> = SortedMap::new();
+    let mut pending_by_producer: BTreeMap<i64, ProducerAppendInfo> = BTreeMap::new();
     let mut completed_txns = Vec::new();
     let mut replayed_count = 0u64;
     while let Some(batch) = batches.next()? {

@@ -9,8 +9,8 @@ use super::fact::Fact;
 use super::map::StoreStateAtStep;
 use super::rule::Phase;
 use super::trace::{Change, LaneEnd, Step};
-use crate::collections::SortedMap;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// Selects the messages for which playback positions (sub-steps) are recorded: those within
 /// `from..to` of the log, in one phase of the startup.
@@ -122,7 +122,7 @@ pub struct SubStepRecorder {
     messages: u64,
     recorded_messages: u64,
     steps: usize,
-    lanes: SortedMap<usize, LaneEnd>,
+    lanes: BTreeMap<usize, LaneEnd>,
     sub_steps: Vec<SubStep>,
 }
 
@@ -138,7 +138,7 @@ impl SubStepRecorder {
             messages: 0,
             recorded_messages: 0,
             steps: 0,
-            lanes: SortedMap::new(),
+            lanes: BTreeMap::new(),
             sub_steps: Vec::new(),
         }
     }

@@ -9,7 +9,6 @@
 
 pub use super::fact::{Fact, Facts};
 use super::rule::{Phase, Rule, RuleCitation, StepKind};
-use crate::collections::SortedMap;
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
@@ -328,7 +327,7 @@ const STEPS_PER_RULE: u32 = 20_000;
 pub struct TraceRecorder {
     trace: Trace,
     /// The recovery rules that have applied so far, by id.
-    rules: SortedMap<&'static str, RuleUsage>,
+    rules: BTreeMap<&'static str, RuleUsage>,
 }
 
 struct RuleUsage {

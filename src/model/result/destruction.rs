@@ -4,7 +4,6 @@
 
 use super::effects::ReplicationRole;
 use super::losses::{Loss, LossFate, LossKind};
-use crate::collections::SortedMap;
 use crate::decode::hex;
 use crate::decode::num::long_of;
 use crate::model::Finding;
@@ -109,7 +108,7 @@ fn add_to(count: &mut u64, amount: u64) {
 #[derive(Debug, Default)]
 pub struct DestructionRules {
     /// This node's role for each log. The commit log has an empty name.
-    pub(crate) roles: SortedMap<StorePath, ReplicationRole>,
+    pub(crate) roles: BTreeMap<StorePath, ReplicationRole>,
     /// The logs that the broker deletes entirely.
     pub(crate) deleted_logs: BTreeSet<StorePath>,
     /// True if the broker only renames the `deleted_logs`.

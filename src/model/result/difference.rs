@@ -5,13 +5,13 @@
 
 pub use super::outcome::{AffectedMessageCount, ComparedVerdictField};
 use super::outcome::{Amount, EntryCounts, FileFate, Ledger, Outcome};
-use crate::collections::{SortedMap, SortedSet};
 use crate::model::ids::totals;
 use crate::model::replay::trace::{Change, Mark, Step};
 use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
 use similar::DiffOp;
 use similar::algorithms::{Capture, Compact, Replace, patience};
+use std::collections::{BTreeMap, BTreeSet};
 use std::iter::zip;
 
 /// The differences between two outcomes.
@@ -117,7 +117,7 @@ pub fn compare_verdict_fields(left: &Outcome, right: &Outcome) -> Vec<ComparedVe
         right_rule: right.end.rule.clone(),
     }];
 
-    let marks: SortedSet<&Mark> = left.marks.keys().chain(right.marks.keys()).collect();
+    let marks: BTreeSet<&Mark> = left.marks.keys().chain(right.marks.keys()).collect();
     for mark in marks {
         fields.push(ComparedVerdictField::Mark {
             mark: mark.clone(),
@@ -147,7 +147,7 @@ pub fn compare_verdict_fields(left: &Outcome, right: &Outcome) -> Vec<ComparedVe
 
     let left_hazards = affected_messages_by_hazard(left);
     let right_hazards = affected_messages_by_hazard(right);
-    let hazard_ids: SortedSet<&String> = left_hazards
+    let hazard_ids: BTreeSet<&String> = left_hazards
         .keys()
         .chain(right_hazards.keys())
         .copied()
@@ -193,8 +193,8 @@ impl ComparedVerdictField {
 
 /// Returns each kind of silent harm that a startup does, by finding id, with the total number of
 /// affected messages.
-fn affected_messages_by_hazard(outcome: &Outcome) -> SortedMap<&String, AffectedMessageCount> {
-    let mut costs: SortedMap<&String, AffectedMessageCount> = SortedMap::new();
+fn affected_messages_by_hazard(outcome: &Outcome) -> BTreeMap<&String, AffectedMessageCount> {
+    let mut costs: BTreeMap<&String, AffectedMessageCount> = BTreeMap::new();
     for finding in outcome
         .hazards()
         .filter(|finding| !finding.blocks_startup())
@@ -231,7 +231,7 @@ fn entry_counts(counts: &EntryCounts) -> [(&'static str, u64); 4] {
 }
 
 fn file_differences(left: &Outcome, right: &Outcome) -> Vec<FileDifference> {
-    let mut by_path = SortedMap::<_, (Option<_>, Option<_>)>::new();
+    let mut by_path = BTreeMap::<_, (Option<_>, Option<_>)>::new();
     for file in left.files.iter() {
         by_path.entry(&file.path).or_default().0.get_or_insert(file);
     }

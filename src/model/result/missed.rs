@@ -1,7 +1,6 @@
 //! The lost messages that each consumer group has not consumed yet, and so will never receive.
 
 use super::losses::Loss;
-use crate::collections::SortedMap;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -21,7 +20,7 @@ pub(crate) type CommittedOffsets = BTreeMap<(String, String, i32), i64>;
 
 /// The queue offsets of the lost user messages, by topic and queue.
 #[derive(Default)]
-pub(crate) struct LostOffsets(SortedMap<String, SortedMap<i32, Vec<Range<i64>>>>);
+pub(crate) struct LostOffsets(BTreeMap<String, BTreeMap<i32, Vec<Range<i64>>>>);
 
 impl LostOffsets {
     pub fn add(&mut self, loss: &Loss) {

@@ -1,7 +1,6 @@
 //! The summary of what recovery does to each partition. The steps themselves are in the trace.
 
 use super::amount::{Amount, BeforeAfter};
-use crate::collections::Order;
 use crate::model::replay::rule::StepKind;
 use crate::model::replay::trace::{Change, RuleId, Step, Trace};
 use serde::{Deserialize, Serialize};
@@ -115,7 +114,7 @@ impl PartitionFate {
 
 /// Sorts partitions with the worst first: by verdict, then by truncated bytes, then by name.
 pub fn sort_worst_first(partitions: &mut [PartitionFate]) {
-    partitions.order_by(|one, two| {
+    partitions.sort_by(|one, two| {
         one.verdict
             .cmp(&two.verdict)
             .then_with(|| two.cut_bytes().cmp(&one.cut_bytes()))

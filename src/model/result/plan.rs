@@ -9,7 +9,6 @@ use super::effects::StartupSideEffects;
 use super::losses::{Loss, LossCount};
 use super::missed::MissedMessages;
 use super::problem::Problem;
-use crate::collections::SortedMap;
 use crate::model::edit::Edit;
 use crate::model::finding::{Finding, FindingRole};
 use crate::model::harm::Harm;
@@ -18,6 +17,7 @@ use crate::model::replay::trace::LogLine;
 use crate::model::scope::Scope;
 use crate::store::{Store, StorePath};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// One repair of a copy of a store, which can be applied on its own or together with others.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -65,7 +65,7 @@ impl Repair {
     pub(crate) fn join_first_kind(repairs: impl IntoIterator<Item = Self>) -> Option<Self> {
         let mut repairs = repairs.into_iter().peekable();
         let mut joined = Self::new(&repairs.peek()?.id, Vec::new());
-        let mut changed: SortedMap<StorePath, Edit> = SortedMap::new();
+        let mut changed: BTreeMap<StorePath, Edit> = BTreeMap::new();
         for mut repair in repairs {
             if repair.id != joined.id {
                 continue;

@@ -3,7 +3,6 @@
 //!
 //! Each broker defines its own rule sets, and the features of the files that reveal a version.
 
-use crate::collections::Order;
 use crate::facts;
 use crate::model::ids::version_sources;
 use crate::model::replay::rule::{Rule, VersionNumber, first_version_in_line, is_between};
@@ -36,7 +35,7 @@ pub trait ReleaseRuleSet: Copy + PartialEq + 'static {
         let rows = Self::PROVED.iter().map(|known| known.row());
         let names = rows.flat_map(|row| row.also.iter().copied().chain([row.name]));
         let mut names: Vec<_> = names.collect();
-        names.order_by_cached_key(|name| parse_version(name, Self::MOST_PARTS));
+        names.sort_by_cached_key(|name| parse_version(name, Self::MOST_PARTS));
         names
     }
 
@@ -287,7 +286,7 @@ impl<K: ReleaseRuleSet> DetectedVersion<K> {
     pub fn from_hints(mut hints: Vec<VersionHint>) -> Self {
         // Lower bounds come first, because a feature that is present is better evidence than one
         // that is absent.
-        hints.order_by_cached_key(|hint| matches!(hint.bound, VersionBound::Until(_)));
+        hints.sort_by_cached_key(|hint| matches!(hint.bound, VersionBound::Until(_)));
         let mut candidates = K::PROVED.to_vec();
         let mut since = None;
         let mut findings = Vec::new();

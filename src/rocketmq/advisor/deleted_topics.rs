@@ -4,7 +4,6 @@
 //! Only `config/topics.json` tells the two apart.
 
 use crate::broker::advisor::SimulatedStartup;
-use crate::collections::{SortedMap, SortedSet};
 use crate::decode::Cursor;
 use crate::decode::num::usize_of;
 use crate::facts;
@@ -17,12 +16,13 @@ use crate::rocketmq::format::{layout, topics};
 use crate::rocketmq::ids;
 use crate::rocketmq::open::parts;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The intact messages that a startup does not serve.
 #[derive(Default)]
 pub(super) struct UnservedMessages {
     /// For each topic that an operator can delete, those that are in no queue.
-    by_topic: SortedMap<String, Unqueued>,
+    by_topic: BTreeMap<String, Unqueued>,
     has_others: bool,
 }
 
@@ -76,8 +76,8 @@ impl UnservedMessages {
         keeps_advice: bool,
     ) -> Result<Option<Finding>, ReadError> {
         let files = queue_files(queues);
-        let mut deleted: SortedMap<_, _> = self.by_topic.iter().collect();
-        let mut seen = SortedSet::new();
+        let mut deleted: BTreeMap<_, _> = self.by_topic.iter().collect();
+        let mut seen = BTreeSet::new();
         for (path, queue, _) in &files {
             if let Some((topic, file)) = deleted.get(&queue.topic).zip(queues.get(path))
                 && seen.insert(queue)
@@ -115,9 +115,9 @@ impl UnservedMessages {
 /// its topic table. Neither they nor the later queues of their topics have files.
 pub(super) fn possibly_deleted_queues(
     store: &Store,
-    mut faulty: SortedSet<QueueKey>,
+    mut faulty: BTreeSet<QueueKey>,
 ) -> Vec<Finding> {
-    let present: SortedSet<_> = queue_files(store)
+    let present: BTreeSet<_> = queue_files(store)
         .into_iter()
         .map(|(_, queue, _)| queue)
         .collect();

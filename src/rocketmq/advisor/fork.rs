@@ -7,7 +7,6 @@
 
 use super::simulated_release;
 use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::collections::SortedSet;
 use crate::decode::num::pos_of;
 use crate::facts;
 use crate::model::{Finding, Location, Severity};
@@ -21,6 +20,7 @@ use crate::rocketmq::records::{self, Record, ScanItem};
 use crate::rocketmq::startup::last_store_time;
 use crate::store::find::is_zeros;
 use crate::store::{ReadError, Store};
+use std::collections::BTreeSet;
 
 /// The number of messages after the fragment that are compared with the queues.
 const MAX_COMPARED: usize = 10_000;
@@ -98,7 +98,7 @@ struct LaterMessages {
     /// topic that was created again begins there.
     repeats_queue_offset: bool,
     count: usize,
-    queues: SortedSet<(String, i32)>,
+    queues: BTreeSet<(String, i32)>,
 }
 
 impl LaterMessages {

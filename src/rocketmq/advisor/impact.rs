@@ -7,7 +7,6 @@ use super::{
 };
 use crate::broker::RecoveryOptions;
 use crate::broker::advisor::{SimulatedStartup, StartupImpact};
-use crate::collections::SortedSet;
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::decode::num::pos_of;
 use crate::facts;
@@ -41,6 +40,7 @@ use crate::rocketmq::startup::PROCESS_OFFSET;
 use crate::rocketmq::startup::metadata::config;
 use crate::rocketmq::{consumer_offsets, delay_offsets, early_delivery, ids, repairs};
 use crate::store::{ReadError, StorePath};
+use std::collections::BTreeSet;
 
 /// Totals over the messages that a startup loses.
 #[derive(Default)]
@@ -57,7 +57,7 @@ struct LossTotals {
     last_destroyed: Option<i64>,
     unserved: Option<UnservedMessages>,
     /// The queues that lack the entry of an intact message.
-    incomplete_queues: SortedSet<QueueKey>,
+    incomplete_queues: BTreeSet<QueueKey>,
     /// The log offset and the store time of the first such message.
     first_unqueued: Option<(i64, i64)>,
 }

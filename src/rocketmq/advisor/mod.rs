@@ -33,7 +33,6 @@ use crate::broker::advisor::{
 };
 use crate::broker::faulted_files::FaultedFiles;
 use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::collections::SortedMap;
 use crate::model::result::destruction::DestructionRules;
 use crate::model::result::effects::ReplicationRole;
 use crate::model::result::losses::{Loss, LossFate};
@@ -311,12 +310,12 @@ fn will_refetch(follower: RunningBroker<'_>, loss: &Loss) -> bool {
 }
 
 /// The lowest committed offset of any group on each queue of a user topic.
-pub(super) struct LowestCommittedOffsets<'t>(SortedMap<&'t str, BTreeMap<i32, i64>>);
+pub(super) struct LowestCommittedOffsets<'t>(BTreeMap<&'t str, BTreeMap<i32, i64>>);
 
 impl<'t> LowestCommittedOffsets<'t> {
     /// Collects the lowest committed offset of each queue from the broker's consumer offset table.
     pub fn new(tables: &'t ConfigTables) -> Self {
-        let mut topics: SortedMap<&str, BTreeMap<i32, i64>> = SortedMap::new();
+        let mut topics: BTreeMap<&str, BTreeMap<i32, i64>> = BTreeMap::new();
         for ((_, topic), offsets) in tables
             .positions
             .iter()

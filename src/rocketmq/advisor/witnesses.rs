@@ -3,7 +3,6 @@
 //! Each check reads only file headers, single queue entries and records, or a file of `config/`.
 
 use crate::broker::advisor::SimulatedStartup;
-use crate::collections::SortedSet;
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::facts;
 use crate::model::{Fact, Facts, Finding, Location, Scope, Severity};
@@ -21,6 +20,7 @@ use crate::rocketmq::startup::metadata::config_in_rocksdb::{
     has_metadata_database, version_counter,
 };
 use crate::store::{ReadError, StorePath};
+use std::collections::BTreeSet;
 
 /// The files of a broker that has started.
 pub(super) struct Witnesses<'s> {
@@ -88,7 +88,7 @@ impl Witnesses<'_> {
     fn has_queue_with_unread_start(&self) -> Result<bool, ReadError> {
         let delivered = config::read_delay_queue_offsets(self.startup.edited, self.release.known)?;
         let rows = self.offsets.groups.iter();
-        let consumed: SortedSet<(&str, i32)> = rows
+        let consumed: BTreeSet<(&str, i32)> = rows
             .filter(|row| row.consumer_offset.is_some())
             .map(|row| (row.topic.as_str(), row.queue_id))
             .collect();

@@ -2,7 +2,6 @@
 //!
 //! The byte totals of the commit log are computed in [`super::ledger`].
 
-use crate::collections::SortedMap;
 use crate::decode::num::{long_of, pos_of};
 use crate::model::result::outcome::{EndKind, Fate, FileFate, StartupEnd};
 use crate::rocketmq::format::auxiliary::AuxiliaryStore;
@@ -12,6 +11,7 @@ use crate::rocketmq::startup::StartupContext;
 use crate::rocketmq::startup::common::mapped_file_queue::MappedFile;
 use crate::store::StorePath;
 use crate::store::overlay::FileNo;
+use std::collections::BTreeMap;
 
 /// Where the data of a loaded file ends after recovery.
 #[derive(Clone, Copy)]
@@ -76,8 +76,8 @@ pub(super) fn file_fates(
 fn write_positions(
     broker: &StartupContext<'_>,
     truncated: &[(i64, i64)],
-) -> SortedMap<FileNo, WritePosition> {
-    let mut positions = SortedMap::new();
+) -> BTreeMap<FileNo, WritePosition> {
+    let mut positions = BTreeMap::new();
     let mut insert = |file: &MappedFile, discards_data| {
         positions.insert(file.file, WritePosition::of(file, discards_data));
     };

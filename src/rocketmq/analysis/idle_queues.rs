@@ -5,14 +5,13 @@
 //! the queue reaches the group's committed offset.
 
 use super::losses;
-use crate::collections::SortedSet;
 use crate::decode::Cursor;
 use crate::decode::num::{java_div, long_of};
 use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
 use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::records;
 use crate::store::{ReadAt, ReadError, Store};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns the queues whose last entry points before the first log file, each with the queue offset
 /// at which it ends. Only the queues that `is_wanted` accepts are read.
@@ -27,7 +26,7 @@ pub(crate) fn find_idle_queues(
         return Ok(end_offsets);
     }
     // The files are visited from the newest, so the first one with entries has its queue's end.
-    let mut queues_with_known_end = SortedSet::new();
+    let mut queues_with_known_end = BTreeSet::new();
     for (path, queue, file_start) in losses::queue_files(store).into_iter().rev() {
         if !is_wanted(&queue) || queues_with_known_end.contains(&queue) {
             continue;

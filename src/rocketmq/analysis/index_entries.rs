@@ -4,7 +4,6 @@
 //! large log, the entries are therefore trusted to be in log order, as the broker appends them, and
 //! a range is judged by its two ends.
 
-use crate::collections::SortedMap;
 use crate::decode::Cursor;
 use crate::decode::num::{long_of, usize_of};
 use crate::rocketmq::format::index_file::{ENTRY, IndexEntry, entry_at, parse_entry};
@@ -14,6 +13,7 @@ use crate::store::find::end_of_data_before;
 use crate::store::same_bytes::origin_of;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, read_at_most};
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::ops::Range;
 use std::rc::Rc;
 
@@ -37,7 +37,7 @@ pub(super) enum RangeChoice {
 
 /// The sequences of a file's entries that have matched a digest, by the number of their first
 /// entry. Each has that entry and the digest.
-type MatchedSequences = SortedMap<i64, (IndexEntry, IndexEntryDigest)>;
+type MatchedSequences = BTreeMap<i64, (IndexEntry, IndexEntryDigest)>;
 
 /// The matches in the index file that was compared last. The startups of other versions and of
 /// repairs rebuild the same entries, and need not read them again.

@@ -5,7 +5,6 @@
 //! Those are recognised by the digests of their runs, and only the others are looked up one by one.
 
 use super::index_entries::{IndexEntries, RangeChoice};
-use crate::collections::{Order, SortedMap};
 use crate::model::result::outcome::LARGE_LOG_BYTES;
 use crate::rocketmq::format::index_file::IndexEntry;
 use crate::rocketmq::startup::StartupContext;
@@ -13,6 +12,7 @@ use crate::rocketmq::startup::key_index::index_service::IndexFile;
 use crate::rocketmq::startup::key_index::lazy_rebuild::RebuiltIndexFile;
 use crate::store::{ReadAt, ReadError};
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 
@@ -56,7 +56,7 @@ pub(crate) fn count_lost_entries(
         .collect::<Result<_, _>>()?;
     let rebuilt = remaining_files.iter().flat_map(|file| &file.rebuilt);
     let mut added = Vec::from_iter(rebuilt.flat_map(RebuiltIndexFile::added_entries));
-    added.order_by_key(|entries| *entries.log_offsets.start());
+    added.sort_by_key(|entries| *entries.log_offsets.start());
     let first_added = added
         .first()
         .map_or(i64::MAX, |entries| *entries.log_offsets.start());
@@ -186,7 +186,7 @@ impl RemainingIndexFile {
 #[derive(Default)]
 struct DeletedIndexEntryBatch {
     /// The entries by log offset and key hash.
-    entries: SortedMap<(i64, i32), EqualEntries>,
+    entries: BTreeMap<(i64, i32), EqualEntries>,
 }
 
 /// The index entries of one message that have the same key hash.

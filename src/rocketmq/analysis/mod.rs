@@ -34,7 +34,6 @@ use super::release::{BROKER_INFO, Release};
 use super::startup::common::store_log::SimulatedBrokerLog;
 use super::startup::{StartupContext, StartupError, StartupResult, TIMER_TOPIC};
 use crate::broker::{BadSetting, RecoveryOptions, RecoveryResult};
-use crate::collections::Order;
 use crate::contents::consumer_offsets::LogEnds;
 use crate::decode::num::pos_of;
 use crate::facts;
@@ -400,7 +399,7 @@ impl StartupContext<'_> {
     /// Takes the map of the files, with one store time per log offset, in order of offset.
     fn take_store_map(&mut self) -> StoreMap {
         let mut map = std::mem::take(&mut self.diagram.before);
-        map.clock.order();
+        map.clock.sort();
         map.clock.dedup_by_key(|(offset, _)| *offset);
         map
     }

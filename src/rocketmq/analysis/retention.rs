@@ -18,7 +18,6 @@
 //! `IndexService#deleteExpiredFile`.
 
 use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::collections::SortedMap;
 use crate::decode::num::pos_of;
 use crate::facts;
 use crate::model::retention::{DeletionReason, RetentionForecast, ScheduledDeletion};
@@ -32,6 +31,7 @@ use crate::rocketmq::ids;
 use crate::rocketmq::options::{Settings, is_hour_list};
 use crate::rocketmq::release::Release;
 use crate::store::{DiskUsage, ReadAt, ReadError, Store};
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 const HOUR: i64 = 3_600_000;
@@ -63,7 +63,7 @@ pub(crate) struct LogFileAges<'r> {
     pub retention_ms: i64,
     /// Caches the last write time of each file, because many consumer groups read from the same
     /// files.
-    written: SortedMap<usize, Option<i64>>,
+    written: BTreeMap<usize, Option<i64>>,
 }
 
 impl<'r> LogFileAges<'r> {
@@ -74,7 +74,7 @@ impl<'r> LogFileAges<'r> {
             original,
             running,
             retention_ms: retention_ms(settings),
-            written: SortedMap::new(),
+            written: BTreeMap::new(),
         }
     }
 

@@ -1,7 +1,6 @@
 //! Dumps the simulated broker's state as JSON, with the member names that the dumps of real brokers
 //! use. The differential tests compare the two member by member. No other file knows these names.
 
-use crate::collections::Order;
 use crate::decode::Cursor;
 use crate::decode::crc::rocketmq_crc32;
 use crate::decode::num::{java_div, long_len, pos_of, usize_of};
@@ -383,7 +382,7 @@ fn log_dir_entry_names(broker: &StartupContext<'_>) -> Vec<String> {
             names.push(entry.name);
         }
     }
-    names.order();
+    names.sort();
     names
 }
 

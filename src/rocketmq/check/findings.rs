@@ -1,6 +1,5 @@
 //! Sorts the findings of a check, and links each to the recovery step that depends on it.
 
-use crate::collections::Order;
 use crate::facts;
 use crate::model::finding::StepReference;
 use crate::model::finding_collector::FindingCollector;
@@ -29,7 +28,7 @@ pub(super) fn merge_findings(collector: FindingCollector, outcome: &Outcome) -> 
         .cloned()
         .collect();
     findings.extend(recovery_findings);
-    findings.order_by_cached_key(|finding| {
+    findings.sort_by_cached_key(|finding| {
         let location = finding.place.as_ref();
         let file_and_offset = location.map(|location| (location.file.clone(), location.offset));
         (finding.severity, file_and_offset)

@@ -10,7 +10,6 @@
 use super::index::IndexChecker;
 use super::units::{QueueChecker, QueueEntryPresence};
 use super::{CheckContext, LogMessage};
-use crate::collections::Order;
 use crate::decode::Cursor;
 use crate::decode::num::{long_of, pos_of, u64_of, usize_of};
 use crate::facts;
@@ -157,7 +156,7 @@ fn log_files(context: &CheckContext<'_>, layout: &Layout) -> Result<Vec<LogFile>
             _ => None,
         })
         .collect();
-    files.order_by_key(|file| file.start);
+    files.sort_by_key(|file| file.start);
     let mut log_continues = false;
     for file in files.iter_mut().rev() {
         file.is_log_tail = !log_continues;

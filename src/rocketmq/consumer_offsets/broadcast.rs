@@ -4,7 +4,6 @@
 //! The broker never reads these files: each client resumes from its own. Source:
 //! `LocalFileOffsetStore`.
 
-use crate::collections::SortedMap;
 use crate::contents::consumer_offsets::{ConsumerOffsetFile, GroupProgress};
 use crate::contents::rows::Explanation;
 use crate::facts;
@@ -25,7 +24,7 @@ pub struct BroadcastClient {
     /// The name `GROUP@CLIENT`, because each client of a group has its own offsets.
     pub group: String,
     /// The offsets, by topic and queue id.
-    pub offsets: SortedMap<String, BTreeMap<i32, i64>>,
+    pub offsets: BTreeMap<String, BTreeMap<i32, i64>>,
     /// The position of the syntax error, if the file is corrupt.
     error_at: Option<usize>,
 }
@@ -73,7 +72,7 @@ impl BroadcastClient {
 /// Reports broadcasting groups that have offset files under several client ids. A client reads only
 /// the folder of its current id, so a change of id loses its offsets.
 pub fn report_changing_client_ids(clients: &[BroadcastClient], findings: &mut FindingCollector) {
-    let mut groups: SortedMap<&str, Vec<&BroadcastClient>> = SortedMap::new();
+    let mut groups: BTreeMap<&str, Vec<&BroadcastClient>> = BTreeMap::new();
     for client in clients {
         if let Some((group, _)) = client.group.split_once('@') {
             groups.entry(group).or_default().push(client);
@@ -104,7 +103,7 @@ pub fn read_client_offset_files(original: &Store) -> Result<Vec<BroadcastClient>
             group: format!("{group}@{client}"),
             offsets: json
                 .as_ref()
-                .map_or_else(|_| SortedMap::new(), parse_client_offsets),
+                .map_or_else(|_| BTreeMap::new(), parse_client_offsets),
             error_at: json.err(),
         });
     }
@@ -113,9 +112,9 @@ pub fn read_client_offset_files(original: &Store) -> Result<Vec<BroadcastClient>
 
 /// Parses an offset table whose keys are objects:
 /// `{"offsetTable":{{"brokerName":"broker-a","queueId":3,"topic":"TopicA"}:12}}`.
-fn parse_client_offsets(json: &Value) -> SortedMap<String, BTreeMap<i32, i64>> {
+fn parse_client_offsets(json: &Value) -> BTreeMap<String, BTreeMap<i32, i64>> {
     let table = json.get("offsetTable").and_then(Value::as_object);
-    let mut offsets: SortedMap<String, BTreeMap<i32, i64>> = SortedMap::new();
+    let mut offsets: BTreeMap<String, BTreeMap<i32, i64>> = BTreeMap::new();
     for (queue, offset) in table.into_iter().flatten() {
         let queue: Value = serde_json::from_str(queue).unwrap_or_default();
         let topic = queue.get("topic").and_then(Value::as_str);

@@ -4,7 +4,6 @@
 //! A delivered message appears in the log a second time, under its real topic and with the same
 //! unique key.
 
-use crate::collections::SortedSet;
 use crate::facts;
 use crate::model::{Finding, Location, Severity};
 use crate::rocketmq::analysis::losses::log_search::LogSearch;
@@ -15,7 +14,7 @@ use crate::rocketmq::startup::metadata::config::LoadedConfig;
 use crate::rocketmq::startup::record::check_message::SCHEDULE_TOPIC;
 use crate::rocketmq::startup::record::dispatch_request::DispatchProperties;
 use crate::store::{ReadError, Store};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The default `flushDelayOffsetInterval` in milliseconds. After any crash the file may be this
 /// old.
@@ -92,7 +91,7 @@ impl LogSearch for CopiesFrom {
 
     fn scan(&self, store: &Store) -> Result<Self::Found, ReadError> {
         // A copy follows its delayed message in the log, and has the same unique key.
-        let mut pending_keys: SortedSet<Vec<u8>> = SortedSet::new();
+        let mut pending_keys: BTreeSet<Vec<u8>> = BTreeSet::new();
         let mut copies = None;
         records::scan_log(store, RecordDetail::Fields, &mut |item| {
             let ScanItem::Record(record) = item else {

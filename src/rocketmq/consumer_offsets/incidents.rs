@@ -9,7 +9,6 @@ use super::resume::{is_below_minimum, is_reset_to_zero, message_span};
 use super::routes::{Routes, is_built_in_topic, missing_group_findings};
 use super::tables::{self, CommittedOffsets, ConfigTables};
 use super::{BrokerConfig, UNKNOWN_TIME, delayed};
-use crate::collections::SortedSet;
 use crate::contents::consumer_offsets::{ConsumerOffsets, GroupProgress, MessageSpan, QueueEnds};
 use crate::decode::num::{long_len, pos_of};
 use crate::facts;
@@ -26,6 +25,7 @@ use crate::rocketmq::options::DOUBLE_WRITE;
 use crate::rocketmq::startup::metadata::config::{self, LoadedConfig};
 use crate::rocketmq::startup::metadata::config_in_rocksdb::has_metadata_database;
 use crate::store::{ReadError, Store, StorePath};
+use std::collections::BTreeSet;
 
 const MINUTE_MS: i64 = 60_000;
 /// A broker first saves the committed offsets this long after its startup.
@@ -52,7 +52,7 @@ pub fn add_findings(
         committed_offset_findings(original, outcome, config, running, offsets, &mut items)?;
     add_unparsable_config_findings(&config.files, &mut findings);
     let damaged_logs = config.files.iter().flat_map(|file| &file.damaged_log);
-    let damaged_logs: SortedSet<_> = damaged_logs.collect();
+    let damaged_logs: BTreeSet<_> = damaged_logs.collect();
     findings.extend(damaged_logs.into_iter().map(damaged_log_finding));
     let (of_others, of_first): (Vec<_>, Vec<_>) =
         (missing_group_findings(config).into_iter()).partition(Finding::is_item);

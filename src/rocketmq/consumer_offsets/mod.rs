@@ -46,7 +46,6 @@ use super::release::Release;
 use super::startup::MAX_PHY_OFFSET_OF_CONSUME_QUEUE;
 use super::startup::metadata::config::{self, LoadedConfig};
 use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::collections::{Order, SortedSet};
 use crate::contents::consumer_offsets::{
     ConsumerOffsetFile, ConsumerOffsets, DispatchLag, GroupProgress, LogEnds, QueueEnds,
 };
@@ -62,6 +61,7 @@ pub use duplicates::delivered_twice;
 pub(crate) use past_end::{find_unread_messages, unread_messages_note};
 use retention::UnreadMessageRetention;
 pub(crate) use routes::may_lack_routes;
+use std::collections::BTreeSet;
 use tables::ConfigTables;
 
 /// The maximum number of queues that a table takes from the topic configuration, which can claim
@@ -138,7 +138,7 @@ pub(crate) fn analyse_offsets_with_items(
     let queues = &offsets.topics;
     controller::report_unconfirmed_messages(original, &running, queues, release, &mut collector)?;
     offsets.findings.extend(collector.finish());
-    offsets.findings.order_by_cached_key(finding_rank);
+    offsets.findings.sort_by_cached_key(finding_rank);
     Ok((offsets, items))
 }
 
@@ -365,8 +365,8 @@ fn topic_status_rows(
     running: &RunningBroker<'_>,
     tables: &ConfigTables,
 ) -> Result<Vec<QueueEnds>, ReadError> {
-    let mut queues: SortedSet<(&str, i32)> = SortedSet::new();
-    let mut seen_topics: SortedSet<&str> = SortedSet::new();
+    let mut queues: BTreeSet<(&str, i32)> = BTreeSet::new();
+    let mut seen_topics: BTreeSet<&str> = BTreeSet::new();
     let mut queue_budget = MAX_CONFIGURED_QUEUES;
     for key in running.queues() {
         queues.insert((&key.topic, key.id));
@@ -419,7 +419,7 @@ fn consumer_progress_rows(
         let read_queue_count = tables.topics.get(topic).map_or(0, |counts| counts.read);
         let configured_ids = (0..read_queue_count).take(queue_budget);
         queue_budget = queue_budget.saturating_sub(configured_ids.len());
-        let queue_ids: SortedSet<i32> = configured_ids
+        let queue_ids: BTreeSet<i32> = configured_ids
             .chain(committed_offsets.keys().copied())
             .collect();
         for queue_id in queue_ids {

@@ -15,7 +15,6 @@
 
 use super::tables::{CommittedOffsets, ConfigTables, parse_committed_offsets};
 use crate::broker::advisor::SimulatedStartup;
-use crate::collections::{SortedMap, SortedSet};
 use crate::contents::consumer_offsets::{ConsumerOffsets, GroupProgress};
 use crate::contents::rows::RecoveredLogState;
 use crate::decode::num::pos_of;
@@ -32,6 +31,7 @@ use crate::rocketmq::startup::metadata::config;
 use crate::rocketmq::{earlier_truncation, ids};
 use crate::store::{ReadError, StorePath};
 use std::cell::OnceCell;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 /// After a crash, an offset counts as that of a lost tail if the group would otherwise receive this
@@ -54,8 +54,8 @@ pub(crate) fn find_unread_messages(
     let traces = Traces::read(startup, running, &offsets.groups)?;
     let rows = offsets.groups.iter().filter(|row| !row.is_clients_own);
     let rows = rows.map(|row| ([Scope::group(&row.group), queue_scope(row)], row));
-    let rows: SortedMap<_, _> = rows.collect();
-    let mut totals: SortedMap<Scope, u64> = SortedMap::new();
+    let rows: BTreeMap<_, _> = rows.collect();
+    let mut totals: BTreeMap<Scope, u64> = BTreeMap::new();
     let mut resumed = Vec::new();
     for item in items.iter_mut().filter(|item| is_past_end(item)) {
         let Some(row) = item.scopes.first_chunk::<2>().and_then(|key| rows.get(key)) else {
@@ -70,7 +70,7 @@ pub(crate) fn find_unread_messages(
         resumed.push((item, *row, unread));
     }
     // All queues of a group are one problem.
-    let mut rewound = SortedMap::new();
+    let mut rewound = BTreeMap::new();
     for (item, row, unread) in resumed {
         if totals.contains_key(&Scope::group(&row.group)) {
             let stored_ms = running.store_time(&row.topic, row.queue_id, unread.start)?;
@@ -168,7 +168,7 @@ struct Traces<'s> {
     restart_ms: Option<i64>,
     lacks_last_messages: bool,
     /// The groups and topics whose offsets rose between the broker's last two saves.
-    consuming: SortedSet<(&'s str, &'s str)>,
+    consuming: BTreeSet<(&'s str, &'s str)>,
     /// The log offset at which an earlier startup truncated the log. Finding it can take a scan.
     earlier_truncation: OnceCell<Option<i64>>,
 }

@@ -3,7 +3,6 @@
 
 use super::{UNKNOWN_TIME, resume};
 use crate::broker::RecoveryOptions;
-use crate::collections::SortedMap;
 use crate::contents::consumer_offsets::{
     ConsumerOffsets, GroupProgress, MessageSpan, RetentionDeadline,
 };
@@ -18,6 +17,7 @@ use crate::rocketmq::format::layout;
 use crate::rocketmq::ids;
 use crate::rocketmq::options::Settings;
 use crate::store::{ReadError, Store};
+use std::collections::BTreeMap;
 
 /// Works out when retention deletes the messages that consumer groups have not read yet.
 pub struct UnreadMessageRetention<'r> {
@@ -55,7 +55,7 @@ impl UnreadMessages<'_> {
 /// Counts the messages that any group loses to the outage. The expired messages of a queue end at
 /// the same offset for every group, so the largest count includes the others.
 fn count_lost_to_outage(groups: &[UnreadMessages<'_>]) -> u64 {
-    let mut by_queue = SortedMap::new();
+    let mut by_queue = BTreeMap::new();
     for (queue, count) in groups.iter().flat_map(|group| &group.lost_to_outage) {
         let most = by_queue.entry(*queue).or_insert(0);
         *most = (*count).max(*most);

@@ -4,7 +4,6 @@
 use super::BrokerConfig;
 use super::tables::ConfigTables;
 use crate::broker::RecoveryResult;
-use crate::collections::{SortedMap, SortedSet};
 use crate::contents::consumer_offsets::QueueEnds;
 use crate::decode::num::pos_of;
 use crate::facts;
@@ -18,6 +17,7 @@ use crate::rocketmq::records::Record;
 use crate::rocketmq::release::Release;
 use crate::rocketmq::startup::metadata::config;
 use crate::store::{ReadError, Store, StorePath};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The name prefixes of the topics that the broker creates for itself or for each group.
 const BUILT_IN_TOPICS: [&str; 11] = [
@@ -50,8 +50,8 @@ struct UnconfiguredTopic {
 fn unconfigured_topics<'q>(
     tables: &ConfigTables,
     queues: &'q [QueueEnds],
-) -> SortedMap<&'q str, UnconfiguredTopic> {
-    let mut topics: SortedMap<&str, UnconfiguredTopic> = SortedMap::new();
+) -> BTreeMap<&'q str, UnconfiguredTopic> {
+    let mut topics: BTreeMap<&str, UnconfiguredTopic> = BTreeMap::new();
     for queue in queues {
         let messages = queue.max_offset.saturating_sub(queue.min_offset);
         if is_built_in_topic(&queue.topic)
@@ -118,7 +118,7 @@ pub(super) fn missing_group_findings(config: &BrokerConfig<'_>) -> Vec<Finding> 
         return Vec::new();
     }
     let groups = config.tables.positions.keys().map(|(group, _)| group);
-    let groups: SortedSet<_> = groups.filter(|it| config.tables.lacks_group(it)).collect();
+    let groups: BTreeSet<_> = groups.filter(|it| config.tables.lacks_group(it)).collect();
     let path = layout::config_dir().join(layout::GROUPS);
     let report = |(index, group): (usize, &String)| {
         let facts = facts! { group = Fact::group(group.as_str()), path = &path };
@@ -212,7 +212,7 @@ impl Routes<'_> {
         if !self.config.release.is_since("5.0.0") {
             return Ok(Vec::new());
         }
-        let mut types = SortedSet::new();
+        let mut types = BTreeSet::new();
         for queue in self.queues.iter().filter(|queue| queue.topic == topic) {
             let offsets = queue.min_offset..queue.max_offset;
             for offset in offsets.clone().take(1).chain(offsets.last()) {

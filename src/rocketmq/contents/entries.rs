@@ -6,7 +6,6 @@
 
 use super::extension::{self, ResolvedTagsCode};
 use super::messages::{LocatedMessage, MessageLookup, MessageReader};
-use crate::collections::Order;
 use crate::contents::rows::{
     EntryRow, Explanation, FileEntryRange, QueueOrIndexEntryList, RecoveredLogState, RowFate,
 };
@@ -125,7 +124,7 @@ fn sorted_queue_files(store: &Store, name: &str) -> Vec<(i64, StorePath)> {
         .iter()
         .filter_map(|entry| Some((java::parse_long(&entry.name)?, dir.join(&entry.name))))
         .collect();
-    files.order();
+    files.sort();
     files
 }
 

@@ -6,7 +6,6 @@
 //! `ConsumeQueue#getIndexBuffer`, `CommitLog#getMessage`.
 
 use crate::broker::RecoveryResult;
-use crate::collections::SortedMap;
 use crate::contents::consumer_offsets::LogEnds;
 use crate::decode::num::{java_rem, pos_of, usize_of};
 use crate::decode::{Cursor, num};
@@ -22,7 +21,7 @@ use crate::rocketmq::startup::queues::consume_queues::{ConsumeQueue, ConsumeQueu
 use crate::store::overlay::Overlay;
 use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
 use std::cell::OnceCell;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::rc::Rc;
 
@@ -54,7 +53,7 @@ pub(crate) struct BrokerStateAfterStartup {
     /// The pointers that the timer will follow.
     pub timer_deliveries: Vec<TimerRead>,
     /// The keys of the destroyed messages that the timer had delivered, by their log offsets.
-    pub destroyed_deliveries: SortedMap<i64, MessageKeys>,
+    pub destroyed_deliveries: BTreeMap<i64, MessageKeys>,
     /// In controller mode, the log range that was not dispatched until the broker became master.
     pub waited_from: Option<(i64, i64)>,
     /// The result of [`RunningBroker::last_write`], once the queues have been read for it.

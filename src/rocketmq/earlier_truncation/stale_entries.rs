@@ -5,7 +5,6 @@
 //! truncate every queue.
 
 use super::survivors::{EarlierLogTruncation, for_each_intact_record};
-use crate::collections::{Order, SortedMap};
 use crate::decode::Cursor;
 use crate::decode::num::{java_div, long_of, u64_of, usize_of};
 use crate::facts;
@@ -17,7 +16,7 @@ use crate::rocketmq::ids;
 use crate::rocketmq::records::{self, Record};
 use crate::rocketmq::startup::queues::unit_summary::SummarizedQueueFile;
 use crate::store::{ReadError, ReadWindow, Store, StorePath};
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 
 /// The shortest pause between two messages that can be a broker restart.
 const MIN_RESTART_MS: i64 = 2000;
@@ -71,7 +70,7 @@ pub(super) fn stale_entries_after_truncation(
 pub(super) fn infer_truncation(store: &Store) -> Result<Vec<Finding>, ReadError> {
     let files = queue_files(store);
     let mut suspects = find_suspect_entries(store, &files)?;
-    suspects.order_by_key(|entry| entry.log_offset);
+    suspects.sort_by_key(|entry| entry.log_offset);
     suspects.dedup_by_key(|entry| entry.log_offset);
     if suspects.len() < MIN_STALE_ENTRIES {
         return Ok(Vec::new());
@@ -181,7 +180,7 @@ fn find_suspect_entries<'s>(
     files: &'s [QueueFile],
 ) -> Result<Vec<QueueEntry<'s>>, ReadError> {
     // A later file of a queue replaces the earlier ones in this map.
-    let last_files: SortedMap<&QueueKey, &QueueFile> = files
+    let last_files: BTreeMap<&QueueKey, &QueueFile> = files
         .iter()
         .map(|file @ (_, queue, _)| (queue, file))
         .collect();

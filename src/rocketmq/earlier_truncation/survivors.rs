@@ -13,7 +13,6 @@
 //! corrected clock also steps back. But it leaves neither invalid bytes nor a break in the queue
 //! offsets there, and its times repeat those of the records before it.
 
-use crate::collections::SortedMap;
 use crate::facts;
 use crate::model::history::MAX_LISTED;
 use crate::model::{Fact, Finding, Location, Scope, Severity};
@@ -22,6 +21,7 @@ use crate::rocketmq::format::{message, topics};
 use crate::rocketmq::ids;
 use crate::rocketmq::records::{self, Record, RecordDetail, ScanItem};
 use crate::store::{ReadError, Store};
+use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 /// A truncation whose traces are still in the last commit log file.
@@ -53,13 +53,13 @@ struct QueueOffsetsAroundTruncation {
 
 /// A value for each queue, by topic and queue ID.
 #[derive(Default)]
-struct PerQueue<T>(SortedMap<Vec<u8>, SortedMap<i32, T>>);
+struct PerQueue<T>(BTreeMap<Vec<u8>, BTreeMap<i32, T>>);
 
 impl<T: Default> PerQueue<T> {
     fn entry(&mut self, record: &Record<'_>) -> Option<&mut T> {
         let topic = record.topic.filter(|_| record.belongs_in_queue())?;
         if !self.0.contains_key(topic) {
-            self.0.insert(topic.to_vec(), SortedMap::new());
+            self.0.insert(topic.to_vec(), BTreeMap::new());
         }
         Some(
             self.0

@@ -2,7 +2,6 @@
 
 use super::index_file::{ENTRY, HEADER, IndexHeader, SLOT, read_header};
 use super::layout::{FileRole, Layout};
-use crate::collections::Order;
 use crate::decode::num::{pos_of, u64_of, usize_of};
 use crate::store::{ReadAt, Store};
 
@@ -32,7 +31,7 @@ pub fn infer_slot_and_entry_counts(
     }
     // Try the index files with the most entries first, because more entries rule out more wrong
     // slot counts.
-    candidates.order_by_key(|(_, header)| std::cmp::Reverse(header.index_count));
+    candidates.sort_by_key(|(_, header)| std::cmp::Reverse(header.index_count));
     candidates
         .iter()
         .take(MAX_FILES_TRIED)

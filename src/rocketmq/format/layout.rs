@@ -3,11 +3,11 @@
 
 use super::auxiliary::{AuxiliaryStore, is_dledger_data};
 use super::dledger;
-use crate::collections::SortedMap;
 use crate::decode::num::{long_of, pos_of};
 use crate::decode::{Cursor, java};
 use crate::model::ids::file_roles;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath, read_at_most};
+use std::collections::BTreeMap;
 
 /// The purpose of a file in the store, as determined by its path.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -222,7 +222,7 @@ pub fn file_name(offset: i64) -> String {
 
 /// The roles of all files of a store.
 pub struct Layout {
-    files: SortedMap<StorePath, FileRole>,
+    files: BTreeMap<StorePath, FileRole>,
 }
 
 impl Layout {

@@ -6,7 +6,6 @@
 
 use super::file_kind::{FileKind, identify_file, offset_in_name};
 use super::raw_message::decode_message;
-use crate::collections::{Order, SortedSet};
 use crate::decode::Cursor;
 use crate::decode::num::{long_of, pos_of, usize_of};
 use crate::facts;
@@ -18,6 +17,7 @@ use crate::rocketmq::format::message::{self, FRAME_LEN, MessageVersion};
 use crate::rocketmq::ids;
 use crate::store::find::end_of_data;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 /// The maximum number of messages that are read to find the queue of one file.
@@ -54,7 +54,7 @@ pub(crate) fn place_files_beside_folders(store: &mut Store) -> Vec<Finding> {
         !parts.iter().any(|part| folder.as_str().contains(part))
     };
     let mut findings = place_files(store, is_loose);
-    let known: SortedSet<&StorePath> = before.files().map(|(path, _)| path).collect();
+    let known: BTreeSet<&StorePath> = before.files().map(|(path, _)| path).collect();
     let after = Layout::of(store);
     let moved = after.files().filter(|(path, _)| !known.contains(path));
     findings.extend(placed_finding(store, moved.map(|(_, role)| role)));
@@ -65,7 +65,7 @@ pub(crate) fn place_files_beside_folders(store: &mut Store) -> Vec<Finding> {
 /// taken. Returns findings about unreadable files and about queue files that cannot be placed.
 fn place_files(store: &mut Store, is_selected: impl Fn(&StorePath) -> bool) -> Vec<Finding> {
     let (mut files, mut findings) = identify_loose_files(store, is_selected);
-    files.order_by_cached_key(|loose| placement_order(&loose.kind, &loose.path));
+    files.sort_by_cached_key(|loose| placement_order(&loose.kind, &loose.path));
     let lacks_queue_folders = !store.is_dir(&layout::consume_queue_dir());
     // Queue files sort last, so every log file is in place when the first of them lists the log.
     let mut cached_log = None;
@@ -175,7 +175,7 @@ fn queue_file_path_or_report(
 
 fn placed_finding<'r>(store: &Store, roles: impl Iterator<Item = &'r FileRole>) -> Option<Finding> {
     let roles: Vec<&str> = roles.map(FileRole::id).collect();
-    let kinds = Vec::from_iter(SortedSet::from_iter(roles.iter().copied()));
+    let kinds = Vec::from_iter(BTreeSet::from_iter(roles.iter().copied()));
     let mut facts = facts! { files = roles.len(), kinds = Fact::word(kinds.join(" ")) };
     if store.has_loose_queues {
         facts.insert(SOME_QUEUES.into(), 1i64.into());

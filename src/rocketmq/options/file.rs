@@ -12,7 +12,6 @@ use super::{
     TIMER_SKIPS_ERRORS,
 };
 use crate::broker::RecoveryOptions;
-use crate::collections::SortedMap;
 use crate::decode::java;
 use crate::decode::properties::{BYTE_ORDER_MARK, has_malformed_unicode_escape};
 use crate::facts;
@@ -210,7 +209,7 @@ pub(crate) fn resolve_effective_settings(
 ) -> EffectiveSettings {
     let mut reader = SettingsReader::new(options, inferred);
     let mut unrecognised_lines = Vec::new();
-    let mut passed_through = SortedMap::new();
+    let mut passed_through = BTreeMap::new();
     for (key, value) in &options.settings {
         let is_from_file = options.is_set_by_config_file(key);
         if is_from_file && let Some(setting) = intended_setting(key) {

@@ -12,13 +12,13 @@ use super::release::{ConfirmOffset, SupportedRelease};
 use super::rules;
 pub use crate::broker::BadSetting;
 use crate::broker::RecoveryOptions;
-use crate::collections::SortedMap;
 use crate::decode::{java, num};
 use crate::model::result::outcome::{OptionsUsed, SettingSource};
 use crate::model::versions::release::ActiveRules;
 use crate::model::{Fact, Finding};
 use crate::store::inventory::{Entry, EntryKind, Inventory};
 use crate::store::{Store, StorePath};
+use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 /// Every setting of the broker, and every path that it writes.
@@ -765,7 +765,7 @@ pub(super) fn most_common_file_size(
 }
 
 fn most_frequent_size(sizes: impl Iterator<Item = u64>) -> Option<i32> {
-    let mut lengths: SortedMap<u64, u32> = SortedMap::new();
+    let mut lengths: BTreeMap<u64, u32> = BTreeMap::new();
     for size in sizes.filter(|size| *size > 0) {
         let count = lengths.entry(size).or_default();
         *count = count.saturating_add(1);

@@ -10,7 +10,6 @@ use super::{
     read_transaction_check_offsets,
 };
 use crate::broker::RecoveryResult;
-use crate::collections::{Order, SortedMap, SortedSet};
 use crate::decode::num::u64_of;
 use crate::facts;
 use crate::model::result::plan::Repair;
@@ -26,6 +25,7 @@ use crate::rocketmq::options::Settings;
 use crate::rocketmq::records::Record;
 use crate::rocketmq::release::Release;
 use crate::store::{ReadError, Store};
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 pub(crate) const RETENTION_SETTING: &str = "fileReservedTime";
@@ -96,7 +96,7 @@ pub(crate) fn add_expired_transactions(
     expired.retain(|half| {
         !half.is_given_up && half.born < born_before && downtime.is_to_blame(Some(half.born))
     });
-    expired.order_by_key(|half| half.log_offset);
+    expired.sort_by_key(|half| half.log_offset);
 
     let finding = expiry_finding(&expired, settings, startup);
     recovery.outcome.findings.extend(finding);
@@ -117,11 +117,11 @@ impl QueueReader<'_> {
         &mut self,
         undecided: &[DelayedOrHalfMessage],
     ) -> Result<Vec<HalfMessage>, ReadError> {
-        let open = SortedSet::from_iter(undecided.iter().map(|half| half.source.1));
+        let open = BTreeSet::from_iter(undecided.iter().map(|half| half.source.1));
         let Some(first) = undecided.first() else {
             return Ok(Vec::new());
         };
-        let mut by_key = SortedMap::new();
+        let mut by_key = BTreeMap::new();
         for offset in self.offsets_to_read(topics::HALF, TRANSACTION_QUEUE, Some(first.source.1)) {
             let record = self.read(topics::HALF, TRANSACTION_QUEUE, offset)?;
             if let Some(half) = record.and_then(|record| HalfMessage::from_record(&record, offset))
@@ -131,7 +131,7 @@ impl QueueReader<'_> {
         }
         // The op record of a commit can be lost in a crash. A commit can also refer to an earlier
         // form, so its copy is searched from the first one.
-        let mut seen = SortedSet::new();
+        let mut seen = BTreeSet::new();
         let first_forms = undecided.iter().filter(|half| seen.insert(&half.key));
         let first_forms: Vec<_> = first_forms.cloned().collect();
         for committed in self.find_duplicates(&first_forms)? {

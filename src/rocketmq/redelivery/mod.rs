@@ -23,13 +23,12 @@ use super::records::{self, Record};
 use super::release::Release;
 use super::startup::metadata::config;
 use crate::broker::RecoveryResult;
-use crate::collections::{SortedMap, SortedSet};
 use crate::decode::num::{pos_of, u64_of};
 use crate::facts;
 use crate::model::{Fact, Finding, Hazard, Location, Outcome, Scope, Severity};
 use crate::rocketmq::ids;
 use crate::store::{ReadError, ReadWindow, Store};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 pub(crate) const DELAYED_TWICE: &str = ids::HAZARD_DELAYED_TWICE;
@@ -281,7 +280,7 @@ impl QueueReader<'_> {
         let mut half_offsets =
             self.offsets_to_read(topics::HALF, TRANSACTION_QUEUE, committed.half);
         let mut earlier_halves = half_offsets.clone();
-        let mut decided = SortedSet::new();
+        let mut decided = BTreeSet::new();
         for offset in op_offsets.clone().rev() {
             let Some(op) = running.unit(topics::OP, TRANSACTION_QUEUE, offset)? else {
                 continue;
@@ -332,14 +331,14 @@ impl QueueReader<'_> {
         &mut self,
         pending: &'m [DelayedOrHalfMessage],
     ) -> Result<Vec<&'m DelayedOrHalfMessage>, ReadError> {
-        let mut by_queue: SortedMap<&(String, i32), Vec<&DelayedOrHalfMessage>> = SortedMap::new();
+        let mut by_queue: BTreeMap<&(String, i32), Vec<&DelayedOrHalfMessage>> = BTreeMap::new();
         for message in pending {
             by_queue.entry(&message.queue).or_default().push(message);
         }
         let mut duplicates: Vec<&DelayedOrHalfMessage> = Vec::new();
         for ((topic, queue_id), messages) in by_queue {
             let earliest_time = messages.iter().map(|message| message.not_before).min();
-            let keys: SortedSet<&[u8]> = messages.iter().map(|message| &*message.key).collect();
+            let keys: BTreeSet<&[u8]> = messages.iter().map(|message| &*message.key).collect();
             let mut delivered_keys =
                 self.find_keys_stored_since(topic, *queue_id, earliest_time.unwrap_or(0), &keys)?;
             for message in messages {
@@ -358,8 +357,8 @@ impl QueueReader<'_> {
         topic: &str,
         queue_id: i32,
         since: i64,
-        wanted: &SortedSet<&[u8]>,
-    ) -> Result<SortedSet<Vec<u8>>, ReadError> {
+        wanted: &BTreeSet<&[u8]>,
+    ) -> Result<BTreeSet<Vec<u8>>, ReadError> {
         let running = self.running;
         let range = running.offset_range(topic, queue_id);
         // A message without a readable store time counts as recent, so that no copy is missed.
@@ -370,7 +369,7 @@ impl QueueReader<'_> {
         };
         let first_recent =
             running.first_offset_where((range.min_offset, range.max_offset), is_recent)?;
-        let mut keys = SortedSet::new();
+        let mut keys = BTreeSet::new();
         for offset in self.offsets_to_read(topic, queue_id, Some(first_recent)) {
             let record = self.read(topic, queue_id, offset)?;
             let key = record.and_then(|record| property_value(record.properties, "UNIQ_KEY"));

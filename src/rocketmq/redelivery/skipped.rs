@@ -8,7 +8,6 @@ use super::{
     read_transaction_check_offsets,
 };
 use crate::broker::RecoveryResult;
-use crate::collections::{SortedMap, SortedSet};
 use crate::facts;
 use crate::model::result::losses::{Loss, LossFate, LossKind};
 use crate::model::{Fact, Finding, Scope, Severity};
@@ -23,7 +22,7 @@ use crate::rocketmq::release::Release;
 use crate::rocketmq::startup::metadata::{config, config_in_rocksdb};
 use crate::store::{ReadError, Store};
 use foldhash::fast::FixedState;
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 /// The check gives up a half message after `fileReservedTime`, which is at least an hour. It stores
 /// a younger one again in each round.
@@ -155,7 +154,7 @@ impl SkippedMessages {
             // A queue that loses a half message may not show every use of an offset.
             let places = || match lost.unidentified_in(topics::HALF, TRANSACTION_QUEUE) {
                 Some(_) => places_of_halves(&started_on),
-                None => Ok(SortedSet::new()),
+                None => Ok(BTreeSet::new()),
             };
             let halves = reader.passed_halves(next, since, places)?;
             let halves = reader.without_copies(halves, lost)?;
@@ -187,7 +186,7 @@ impl SkippedMessages {
             let topic = message.queue.0.as_str();
             let facts = facts! { messages = losses.len(), topic = Fact::topic(topic) };
             let finding = Finding::new(id, Severity::Warning, loss.place.clone(), facts);
-            let queues: SortedSet<_> = losses.iter().map(Loss::queue_name).collect();
+            let queues: BTreeSet<_> = losses.iter().map(Loss::queue_name).collect();
             let scopes = queues.into_iter().map(Scope::queue);
             (self.findings).push(scopes.fold(finding.about(Scope::topic(topic)), Finding::about));
         }
@@ -199,8 +198,8 @@ impl SkippedMessages {
 /// The queue offset that a half message has stored, and its log offset.
 type HalfPlace = (i64, i64);
 
-fn places_of_halves(store: &Store) -> Result<SortedSet<HalfPlace>, ReadError> {
-    let mut places = SortedSet::new();
+fn places_of_halves(store: &Store) -> Result<BTreeSet<HalfPlace>, ReadError> {
+    let mut places = BTreeSet::new();
     records::scan_log(store, RecordDetail::Fields, &mut |item| {
         if let ScanItem::Record(record) = item
             && record.topic == Some(topics::HALF.as_bytes())
@@ -242,7 +241,7 @@ impl QueueReader<'_> {
         &mut self,
         next: i64,
         since: i64,
-        unqueued: impl FnOnce() -> Result<SortedSet<HalfPlace>, ReadError>,
+        unqueued: impl FnOnce() -> Result<BTreeSet<HalfPlace>, ReadError>,
     ) -> Result<Vec<DelayedOrHalfMessage>, ReadError> {
         let running = self.running;
         let recent = |topic| -> Result<_, ReadError> {
@@ -250,7 +249,7 @@ impl QueueReader<'_> {
             Ok(first..running.offset_range(topic, TRANSACTION_QUEUE).max_offset)
         };
         // Each decision, as the queue offset that it names and its own log offset.
-        let mut decisions = SortedSet::new();
+        let mut decisions = BTreeSet::new();
         for offset in recent(topics::OP)? {
             if let Some(record) = self.read(topics::OP, TRANSACTION_QUEUE, offset)? {
                 let named = topics::parse_resolved_half_offsets(record.body());
@@ -275,10 +274,11 @@ impl QueueReader<'_> {
         }
         // An earlier restart can have used a queue offset twice. A decision then concerns the last
         // message before it that has this offset.
-        let concerned = |&(half, at): &(i64, i64)| places.range((half, 0)..(half, at)).next_back();
-        let decided: SortedSet<_> = decisions.iter().filter_map(concerned).collect();
-        let mut passed: SortedMap<Vec<u8>, (i64, DelayedOrHalfMessage)> = SortedMap::new();
-        let mut settled = SortedSet::new();
+        let concerned =
+            |&(half, at): &(i64, i64)| places.range((half, 0)..(half, at.max(0))).next_back();
+        let decided: BTreeSet<_> = decisions.iter().filter_map(concerned).collect();
+        let mut passed: BTreeMap<Vec<u8>, (i64, DelayedOrHalfMessage)> = BTreeMap::new();
+        let mut settled = BTreeSet::new();
         for (mut half, place, is_passed) in halves {
             if !is_passed || decided.contains(&place) {
                 settled.insert(half.key);
@@ -311,7 +311,7 @@ impl QueueReader<'_> {
         lost: &LostRecords,
     ) -> Result<Vec<DelayedOrHalfMessage>, ReadError> {
         let running = self.running;
-        let mut by_queue: SortedMap<_, Vec<_>> = SortedMap::new();
+        let mut by_queue: BTreeMap<_, Vec<_>> = BTreeMap::new();
         let messages = messages.into_iter();
         for message in messages.filter(|message| !lost.recent_keys.contains(&message.key)) {
             let queue = by_queue.entry(message.queue.clone());
@@ -329,7 +329,7 @@ impl QueueReader<'_> {
             let Some(since) = messages.iter().map(|message| message.not_before).min() else {
                 continue;
             };
-            let keys: SortedSet<&[u8]> = messages.iter().map(|it| &*it.key).collect();
+            let keys: BTreeSet<&[u8]> = messages.iter().map(|it| &*it.key).collect();
             let delivered = self.find_keys_stored_since(&topic, id, since, &keys)?;
             messages.retain(|message| !delivered.contains(&message.key));
             // A torn record has lost its topic too, which is stored after the body.

@@ -1,7 +1,6 @@
 //! Walks each delay level from its offset in `delayOffset.json`.
 
 use super::Rehearsal;
-use crate::collections::Order;
 use crate::facts;
 use crate::model::{Fact, Finding, Location, Scope, Severity};
 use crate::rocketmq::format::{layout, topics};
@@ -51,7 +50,7 @@ impl Rehearsal<'_> {
                 stopped.push((i64::from(queue.id).saturating_add(1), first));
             }
         }
-        stopped.order();
+        stopped.sort();
         let Some((&(level, offset), others)) = stopped.split_first() else {
             return Ok(None);
         };

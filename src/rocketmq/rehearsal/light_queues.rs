@@ -6,7 +6,6 @@
 use super::rules::Reader;
 use super::target::Target;
 use super::{Rehearsal, Stops};
-use crate::collections::SortedMap;
 use crate::decode::num::pos_of;
 use crate::facts;
 use crate::model::edit::Edit;
@@ -21,6 +20,7 @@ use crate::rocketmq::open::multi_dispatch;
 use crate::rocketmq::records::{self, Record, RecordDetail, ScanItem};
 use crate::rocketmq::startup::record::dispatch_request::DispatchProperties;
 use crate::store::ReadError;
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// A light message queue is the only queue of its name.
@@ -42,7 +42,7 @@ struct Comparison {
     /// The queue offsets of the entries that lead to their messages.
     right: Vec<Range<i64>>,
     /// The right values of the entries that lead elsewhere, by queue offset.
-    corrections: SortedMap<i64, Unit>,
+    corrections: BTreeMap<i64, Unit>,
     gap: Option<Gap>,
 }
 
@@ -98,7 +98,7 @@ impl Rehearsal<'_> {
             Some(_) => memory.scan_start,
             None => memory.log.max_offset(),
         };
-        let mut queues = SortedMap::new();
+        let mut queues = BTreeMap::new();
         records::scan_log(self.store, RecordDetail::Fields, &mut |item| match item {
             ScanItem::Record(record)
                 if record.offset < memory.log.max_offset() && record.is_intact() =>
@@ -126,7 +126,7 @@ impl Rehearsal<'_> {
         &self,
         record: &Record<'_>,
         dispatched_from: i64,
-        queues: &mut SortedMap<String, Comparison>,
+        queues: &mut BTreeMap<String, Comparison>,
     ) -> Result<(), ReadError> {
         let list = |name| property_value(record.properties, name).map(decode_text);
         let lists = list(QUEUE_NAMES).zip(list("INNER_MULTI_QUEUE_OFFSET"));
@@ -204,7 +204,7 @@ fn entry_of(record: &Record<'_>) -> Unit {
 }
 
 /// Reports the queue that lacks the most entries.
-fn gap_finding(queues: &SortedMap<String, Comparison>) -> Option<Finding> {
+fn gap_finding(queues: &BTreeMap<String, Comparison>) -> Option<Finding> {
     let gaps = queues.iter();
     let gaps = Vec::from_iter(gaps.filter_map(|(name, it)| Some((name, it.gap.as_ref()?))));
     let (name, gap) = gaps.iter().max_by_key(|(_, gap)| gap.messages)?;

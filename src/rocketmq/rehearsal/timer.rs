@@ -4,7 +4,6 @@
 use super::rules::Reader;
 use super::target::Target;
 use super::{Rehearsal, Stops};
-use crate::collections::{SortedMap, SortedSet};
 use crate::decode::calendar::DAY_MS;
 use crate::decode::java;
 use crate::facts;
@@ -19,7 +18,7 @@ use crate::rocketmq::options::file::key_in_release;
 use crate::rocketmq::options::{DEFAULT_MAX_MESSAGE_SIZE, TIMER_SKIPS_ERRORS};
 use crate::rocketmq::timer::{self, TIMER_QUEUE};
 use crate::store::ReadError;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The timer reads each message into a buffer that is this much larger than `maxMessageSize`
 /// (`TimerMessageStore#getMessageByCommitOffset`).
@@ -46,7 +45,7 @@ impl Rehearsal<'_> {
             stops.repair = Some(repair);
         }
         // The timer is safe once it has passed the last such message.
-        let torn = SortedSet::from_iter(torn);
+        let torn = BTreeSet::from_iter(torn);
         let failing = reads
             .iter()
             .filter(|read| read.delivers && torn.contains(&read.pointer.offset));
@@ -109,7 +108,7 @@ impl Rehearsal<'_> {
         };
         let mut next = queue.min_offset;
         let mut absent = Vec::new();
-        for (offset, pointer) in pointers.collect::<SortedMap<_, _>>() {
+        for (offset, pointer) in pointers.collect::<BTreeMap<_, _>>() {
             if offset_at(next)? != Some(offset) {
                 let is_reached = |number| Ok(offset_at(number)? >= Some(offset));
                 next = running.first_offset_where((next, queue.max_offset), is_reached)?;

@@ -2,7 +2,6 @@
 //! They would otherwise restart at offset 0.
 
 use super::create_padded_file;
-use crate::collections::{SortedMap, SortedSet};
 use crate::decode::num::{java_rem, long_of, pos_of, usize_of};
 use crate::model::result::plan::Repair;
 use crate::rocketmq::format::consume_queue::{UNIT, UNIT_U64, Unit};
@@ -13,6 +12,7 @@ use crate::rocketmq::options::Settings;
 use crate::rocketmq::records::{self, RecordDetail, ScanItem};
 use crate::rocketmq::release::Release;
 use crate::store::{ReadError, Store};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The maximum total size of the recreated entries in a plan. It allows one full queue file of the
 /// default size.
@@ -71,8 +71,8 @@ pub(super) fn recreate_idle_queues(
 pub(super) fn queues_absent_from_log(
     store: &Store,
     queues: impl Iterator<Item = QueueKey>,
-) -> Result<SortedSet<QueueKey>, ReadError> {
-    let mut idle: SortedMap<Vec<u8>, SortedMap<i32, QueueKey>> = SortedMap::new();
+) -> Result<BTreeSet<QueueKey>, ReadError> {
+    let mut idle: BTreeMap<Vec<u8>, BTreeMap<i32, QueueKey>> = BTreeMap::new();
     for queue in queues {
         let of_topic = idle.entry(queue.topic.clone().into_bytes()).or_default();
         of_topic.insert(queue.id, queue);
@@ -88,8 +88,5 @@ pub(super) fn queues_absent_from_log(
             Ok(())
         })?;
     }
-    Ok(idle
-        .into_values()
-        .flat_map(SortedMap::into_values)
-        .collect())
+    Ok(idle.into_values().flat_map(BTreeMap::into_values).collect())
 }

@@ -1,7 +1,6 @@
 //! Limits the deletion of `consumequeue/` to what the broker rebuilds from the commit log.
 
 use super::idle_queues::queues_absent_from_log;
-use crate::collections::{Order, SortedSet};
 use crate::decode::java;
 use crate::decode::num::pos_of;
 use crate::model::edit::Edit;
@@ -66,7 +65,7 @@ fn irreplaceable_paths(
     let root = layout::consume_queue_dir();
     let has_multi_dispatch = multi_dispatch::find_evidence(store)?.is_some();
     let can_stay = |queue: &QueueKey| is_loadable(store, queue, settings);
-    let mut queues: SortedSet<QueueKey> = find_idle_queues(store, can_stay)?.into_keys().collect();
+    let mut queues: BTreeSet<QueueKey> = find_idle_queues(store, can_stay)?.into_keys().collect();
     let mut kept = BTreeSet::new();
     for (path, role) in Layout::of(store).files() {
         match role {
@@ -102,7 +101,7 @@ fn is_loadable(store: &Store, queue: &QueueKey, settings: &Settings) -> bool {
 
 /// Returns the fewest paths that cover everything in `folder` but the `kept` files and folders.
 fn paths_except(store: &Store, folder: &StorePath, kept: &BTreeSet<StorePath>) -> Vec<StorePath> {
-    let mut holders = SortedSet::new();
+    let mut holders = BTreeSet::new();
     for path in kept {
         let mut parent = path.parent();
         while parent != *folder && holders.insert(parent.clone()) {
@@ -112,7 +111,7 @@ fn paths_except(store: &Store, folder: &StorePath, kept: &BTreeSet<StorePath>) -
     let opened = holders.iter().chain([folder]);
     let mut paths: Vec<_> = opened.flat_map(|open| children(store, open)).collect();
     paths.retain(|path| !kept.contains(path) && !holders.contains(path));
-    paths.order();
+    paths.sort();
     paths
 }
 

@@ -1,7 +1,6 @@
 //! Uses the intact records around a damaged range to work out which lost messages and transaction
 //! decisions its filler records must replace.
 
-use crate::collections::{Order, SortedMap};
 use crate::model::result::losses::Loss;
 use crate::rocketmq::analysis::losses::identity::MessageForm;
 use crate::rocketmq::format::message::{self, Transaction};
@@ -14,7 +13,7 @@ use std::ops::Range;
 /// which each must have been.
 pub(super) struct LostMessagesWithoutLogOffset<'l> {
     /// The lost messages of each queue, by topic and queue id.
-    queues: SortedMap<&'l [u8], SortedMap<i32, QueueGaps<'l>>>,
+    queues: BTreeMap<&'l [u8], BTreeMap<i32, QueueGaps<'l>>>,
 }
 
 #[derive(Default)]
@@ -30,7 +29,7 @@ struct QueueGaps<'l> {
 impl<'l> LostMessagesWithoutLogOffset<'l> {
     /// Collects the lost messages whose commit log offset is unknown.
     pub fn new(lost: &'l [Loss]) -> Self {
-        let mut queues: SortedMap<_, SortedMap<_, QueueGaps<'l>>> = SortedMap::new();
+        let mut queues: BTreeMap<_, BTreeMap<_, QueueGaps<'l>>> = BTreeMap::new();
         for loss in lost.iter().filter(|loss| loss.physical_offset.is_none()) {
             let gaps = queues
                 .entry(loss.topic.as_bytes())
@@ -76,9 +75,9 @@ impl<'l> LostMessagesWithoutLogOffset<'l> {
     /// Returns each lost message with the log range in which it must have been, sorted by the end
     /// of the range. Each queue's messages stay in order.
     pub fn into_ranges(self) -> Vec<(Range<i64>, &'l Loss)> {
-        let queues = self.queues.into_values().flat_map(SortedMap::into_values);
+        let queues = self.queues.into_values().flat_map(BTreeMap::into_values);
         let mut all: Vec<_> = queues.flat_map(|gaps| gaps.closed).collect();
-        all.order_by_key(|(range, _)| range.end);
+        all.sort_by_key(|(range, _)| range.end);
         all
     }
 }
@@ -89,11 +88,11 @@ impl<'l> LostMessagesWithoutLogOffset<'l> {
 pub(super) struct CommittedTransactions {
     /// The queue offset of each undecided half message, by [`MessageForm::id`]. A retried send or a
     /// transaction check stores an equal half message, and the newest one is then committed.
-    halves: SortedMap<u64, i64>,
+    halves: BTreeMap<u64, i64>,
     /// The keys of `halves`, by queue offset.
     keys: BTreeMap<i64, u64>,
     /// The commit log offset of the committed message, by the queue offset of its half message.
-    committed: SortedMap<i64, i64>,
+    committed: BTreeMap<i64, i64>,
 }
 
 impl CommittedTransactions {
@@ -125,7 +124,7 @@ impl CommittedTransactions {
     pub fn take_before(&mut self, offset: i64, limit: usize) -> Vec<i64> {
         let earlier = self.committed.iter().filter(|(_, at)| **at < offset);
         let mut earlier: Vec<(i64, i64)> = earlier.map(|(half, at)| (*at, *half)).collect();
-        earlier.order();
+        earlier.sort();
         let halves: Vec<i64> = earlier
             .into_iter()
             .rev()

@@ -2,7 +2,6 @@
 //! that ended its startup.
 
 use super::{bridge, dledger, record, setting_edit};
-use crate::collections::SortedMap;
 use std::collections::BTreeMap;
 
 use crate::decode::java;
@@ -383,7 +382,7 @@ fn correct_negative_queue_offsets(
     store: &Store,
     with_property_crc: bool,
 ) -> Result<Vec<Edit>, ReadError> {
-    let mut next_offsets = SortedMap::new();
+    let mut next_offsets = BTreeMap::new();
     let mut edits = Vec::new();
     records::scan_log(store, RecordDetail::Bytes, &mut |item| {
         if let ScanItem::Record(record) = item

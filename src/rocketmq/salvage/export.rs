@@ -6,7 +6,6 @@ use super::progress::ProgressMeter;
 use super::staged::{StagedMessageStatus, StagedMessages};
 use crate::broker::salvage::{ExportSelection, ExportSummary};
 use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::collections::SortedMap;
 use crate::contents::filter::Filter;
 use crate::contents::rows::{Message, MessageRow, RecoveredLogState, RowContent};
 use crate::decode::Cursor;
@@ -87,7 +86,7 @@ impl ExportedMessage<'_> {
 #[derive(Default)]
 struct LostRanges {
     /// The ranges by their start offset.
-    ranges: SortedMap<i64, LostRange>,
+    ranges: BTreeMap<i64, LostRange>,
     destroyed: u64,
     /// True if queues point to messages that are in no file, as after the loss of the log's end.
     lacks_end: bool,

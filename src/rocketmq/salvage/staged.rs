@@ -5,7 +5,6 @@
 //! message was neither rolled back nor recalled.
 
 use super::progress::ProgressMeter;
-use crate::collections::SortedMap;
 use crate::model::Progress;
 use crate::rocketmq::analysis::losses::identity::{MessageForm, WaitingMessages};
 use crate::rocketmq::earlier_truncation::EarlierLogTruncation;
@@ -14,7 +13,7 @@ use crate::rocketmq::format::topics;
 use crate::rocketmq::records::{self, Record, RecordDetail, ScanItem};
 use crate::store::{ReadError, Store};
 use foldhash::quality::FixedState;
-use std::collections::HashSet;
+use std::collections::{BTreeMap, HashSet};
 use std::ops::Range;
 
 /// What a first pass over the log finds out about delayed, timer, transactional and retried
@@ -22,7 +21,7 @@ use std::ops::Range;
 #[derive(Default)]
 pub(super) struct StagedMessages {
     /// The delayed, timer and half messages that have no later copy in the log, by log offset.
-    pub last_forms: SortedMap<i64, StagedMessageStatus>,
+    pub last_forms: BTreeMap<i64, StagedMessageStatus>,
     /// The [`MessageForm::id`] of each message that is stored under a real or retry topic more than
     /// once.
     pub repeated_ids: HashSet<u64, FixedState>,
@@ -52,7 +51,7 @@ struct StagedMessageScanner {
     /// The log offset of the latest record of each undelivered delayed, timer or half message.
     waiting: WaitingMessages<i64>,
     /// The log offset of each undecided half message, by its queue offset.
-    undecided_half_messages: SortedMap<i64, i64>,
+    undecided_half_messages: BTreeMap<i64, i64>,
     /// The identities of the delayed, timer and half messages that were delivered to their real
     /// topic.
     delivered_ids: HashSet<u64, FixedState>,

@@ -12,7 +12,6 @@ use super::log_location;
 use super::record::check_message::SCHEDULE_TOPIC;
 use super::record::dispatch_request::DispatchRequest;
 use super::{StartupContext, StartupResult};
-use crate::collections::Order;
 use crate::decode::num::{java_div, pos_of};
 use crate::facts;
 use crate::model::replay::trace::{Change, LaneEnd, LaneMove, RuleId};
@@ -154,7 +153,7 @@ impl StartupContext<'_> {
             .iter()
             .map(|(rule, count)| (RuleId::Borrowed(rule.id), *count))
             .collect();
-        counts.order_by(|(left, _), (right, _)| left.cmp(right));
+        counts.sort_by(|(left, _), (right, _)| left.cmp(right));
         let queue_rule = match self.rocksdb {
             Some(_) => &rules::ROCKSDB_PUT,
             None => &rules::DISPATCH_QUEUED,

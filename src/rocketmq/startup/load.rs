@@ -15,7 +15,6 @@ use super::{
     CONFIRM_OFFSET, INDEX_MSG_TIMESTAMP, LOGICS_MSG_TIMESTAMP, PHYSIC_MSG_TIMESTAMP,
     StartupContext, StartupError, StartupResult,
 };
-use crate::collections::SortedMap;
 use crate::decode::{Cursor, java, num};
 use crate::facts;
 use crate::model::replay::map::LaneKind;
@@ -28,6 +27,7 @@ use crate::rocketmq::release::{CleanShutdownScanStart, DelayLevelsLoadPhase};
 use crate::rocketmq::rules;
 use crate::store::StorePath;
 use crate::store::overlay::FileNo;
+use std::collections::BTreeMap;
 
 /// The two kinds of files that a consume queue can have.
 #[derive(Clone, Copy)]
@@ -56,9 +56,9 @@ enum LoadAction {
 struct FileLoader<'b, 's> {
     broker: &'b mut StartupContext<'s>,
     /// The lane of each queue in the diagram of the store.
-    queue_lanes: SortedMap<String, usize>,
+    queue_lanes: BTreeMap<String, usize>,
     /// The index of each file in that diagram.
-    files: SortedMap<StorePath, usize>,
+    files: BTreeMap<StorePath, usize>,
 }
 
 impl<'b, 's> FileLoader<'b, 's> {

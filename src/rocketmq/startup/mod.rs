@@ -54,7 +54,6 @@ use super::format::checkpoint::Checkpoint;
 use super::format::layout::{self, FileRole, Layout, QueueKey};
 use super::options::Settings;
 use super::release::ConfirmOffset;
-use crate::collections::SortedMap;
 use crate::decode::num::pos_of;
 use crate::facts;
 use crate::model::replay::map::{Lane, LaneKind, MapFile, StoreMap};
@@ -78,6 +77,7 @@ use record::delay_levels::DelayLevels;
 use record::log_scanner::RecordValidator;
 use rocksdb_store::double_write::RocksDbQueueCopy;
 use rocksdb_store::rocksdb_queues::RocksDbQueues;
+use std::collections::BTreeMap;
 
 /// The id of the finding that the broker ignores a file of the wrong size and all later ones.
 pub(crate) const FILES_IGNORED: &str = ids::FILES_IGNORED;
@@ -187,7 +187,7 @@ impl StoreDiagramBuilder {
             });
             lane
         };
-        let mut queue_lanes: SortedMap<QueueKey, usize> = SortedMap::new();
+        let mut queue_lanes: BTreeMap<QueueKey, usize> = BTreeMap::new();
         for (path, role) in layout.files() {
             let size = store.get(path).map_or(0, |file| file.size());
             let (lane, start) = match role {

@@ -5,12 +5,12 @@
 
 use super::log::{ScanMode, scan_file};
 use super::recover::recover_files;
-use crate::collections::SortedMap;
 use crate::model::result::losses::{Loss, LossFate};
 use crate::rocketmq::contents::running::RunningBroker;
 use crate::rocketmq::format::topics;
 use crate::rocketmq::options::Settings;
 use crate::store::ReadError;
+use std::collections::BTreeMap;
 
 /// Returns true for an intact timed message that is in no queue.
 pub(crate) fn lacks_only_queue_entry(loss: &Loss) -> bool {
@@ -29,7 +29,7 @@ pub(crate) fn remove_enqueued(
         return Ok(());
     }
     let offsets = losses.iter().filter_map(|loss| loss.physical_offset);
-    let mut due_times: SortedMap<i64, Option<i64>> = offsets.map(|it| (it, None)).collect();
+    let mut due_times: BTreeMap<i64, Option<i64>> = offsets.map(|it| (it, None)).collect();
     // The prediction has already accounted for the slots that a late startup skips.
     let timer = recover_files(running.disk, settings, 0)?;
     for file in &timer.log.files.files {

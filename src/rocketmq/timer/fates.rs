@@ -14,7 +14,6 @@ use super::deliver::{
 use super::log::{ScanMode, scan_file};
 use super::messages::{TIMER_QUEUE, TimerProperties, message_location, read_scheduled};
 use super::recover::TimerStore;
-use crate::collections::SortedMap;
 use crate::decode::num::{pos_of, usize_of};
 use crate::model::Location;
 use crate::rocketmq::analysis::losses::log_search::LogSearch;
@@ -27,7 +26,7 @@ use crate::store::{ReadError, ReadWindow, Store};
 use foldhash::{HashMap, HashSet};
 use memchr::memmem::Finder;
 use std::borrow::Cow;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::rc::Rc;
 use std::sync::LazyLock;
@@ -49,7 +48,7 @@ pub struct TimerDeliveryPrediction {
     /// Messages that the timer passed long before the last write, and that have no delivered copy.
     pub skipped: Vec<AffectedMessage>,
     /// The originals of the delivered copies that are destroyed, by the log offset of each copy.
-    pub originals_of_destroyed: SortedMap<i64, TimerProperties>,
+    pub originals_of_destroyed: BTreeMap<i64, TimerProperties>,
     /// Messages that will be delivered again, or more than once.
     pub delivered_twice: Vec<AffectedMessage>,
     /// Messages that were due before startup and will be delivered right after it.
@@ -162,7 +161,7 @@ pub fn predict_message_deliveries(
         predictor.add_dequeued(entry, *count)?;
     }
     let scheduled = scheduled_entries(&unrecorded, timer_log, &activity.reenqueued);
-    let never_dequeued: SortedMap<i64, &TimerEntry> = scheduled
+    let never_dequeued: BTreeMap<i64, &TimerEntry> = scheduled
         .map(|entry| (entry.queue_entry.offset, entry))
         .filter(|(offset, _)| !dequeues.contains_key(offset))
         .collect();
@@ -189,8 +188,8 @@ fn scheduled_entries<'e>(
 }
 
 /// Returns how often the timer dequeues each message, by its commit log offset.
-fn count_dequeues_by_offset(dequeued: &DequeuedMessages) -> SortedMap<i64, (TimerEntry, u64)> {
-    let mut dequeues = SortedMap::new();
+fn count_dequeues_by_offset(dequeued: &DequeuedMessages) -> BTreeMap<i64, (TimerEntry, u64)> {
+    let mut dequeues = BTreeMap::new();
     for entry in dequeued
         .messages
         .iter()
@@ -341,7 +340,7 @@ struct CancelledMessageKeys {
     all: BTreeSet<String>,
     /// The keys of cancelled messages, grouped by the time of the cancelling message's wheel slot.
     /// A cancellation affects only messages in its own slot.
-    by_slot: SortedMap<i64, BTreeSet<String>>,
+    by_slot: BTreeMap<i64, BTreeSet<String>>,
 }
 
 impl CancelledMessageKeys {

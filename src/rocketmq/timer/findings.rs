@@ -4,7 +4,6 @@ use super::dangling::{DANGLING_SLOTS, dangling_slots};
 use super::deliver::{MAX_MESSAGES_READ, TimerActivity};
 use super::fates::{AffectedMessage, TimerDeliveryPrediction};
 use super::recover::{TimerStore, checkpoint_file, recover_files, wheel_file};
-use crate::collections::{Order, SortedSet};
 use crate::decode::num::{pos_of, u64_of};
 use crate::facts;
 use crate::model::finding::Hazard;
@@ -18,6 +17,7 @@ use crate::rocketmq::release::SupportedRelease;
 use crate::rocketmq::startup::TIMER_TOPIC;
 use crate::store::overlay::Overlay;
 use crate::store::{ReadError, StorePath};
+use std::collections::BTreeSet;
 
 /// The maximum number of locations that a finding lists.
 const MAX_LISTED_LOCATIONS: usize = 20;
@@ -84,7 +84,7 @@ fn affected_messages_finding(id: &str, messages: &[AffectedMessage]) -> Option<F
         .iter()
         .filter(|message| !topics::is_internal(&message.properties.topic));
     let mut messages: Vec<&AffectedMessage> = user_messages.collect();
-    messages.order_by_key(|message| (message.due, message.offset));
+    messages.sort_by_key(|message| (message.due, message.offset));
     let first = messages.first()?;
     let last = messages.last()?;
     let key = first
@@ -170,7 +170,7 @@ pub fn delivery_warnings(
     // An earlier startup has done this harm, so it is no hazard of this one.
     let earlier = affected_messages_finding(ids::TIMER_SKIPPED, &prediction.skipped);
     let topics = prediction.skipped.iter().map(|it| &*it.properties.topic);
-    let topics = SortedSet::from_iter(topics.filter(|topic| !topics::is_internal(topic)));
+    let topics = BTreeSet::from_iter(topics.filter(|topic| !topics::is_internal(topic)));
     findings.extend(earlier.map(|finding| Finding {
         hazard: None,
         scopes: topics.into_iter().map(Scope::topic).collect(),

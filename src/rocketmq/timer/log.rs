@@ -1,7 +1,6 @@
 //! The timer log (`TimerLog`), which has a record for each scheduled message. The records of a slot
 //! form a linked list, newest first.
 
-use crate::collections::SortedMap;
 use crate::decode::num::{java_int, java_rem, long_len, long_of, pos_of, usize_of};
 use crate::decode::{Cursor, java};
 use crate::rocketmq::format::layout;
@@ -9,6 +8,7 @@ use crate::rocketmq::format::timer::{self, BLANK_MAGIC, LOG_RECORD, TimerLogReco
 use crate::rocketmq::startup::common::mapped_file_queue::{MappedFile, MappedFileQueue};
 use crate::store::overlay::{LastUsedFileReadBuffer, Overlay};
 use crate::store::{ReadError, ReadWindow, StorePath};
+use std::collections::BTreeMap;
 
 /// The size of the padding record that follows the last record of a full timer log file.
 const MIN_BLANK_LEN: i32 = 16;
@@ -87,7 +87,7 @@ impl TimerLog {
     }
 
     /// Returns the write position of each file.
-    pub fn write_positions(&self) -> SortedMap<StorePath, u64> {
+    pub fn write_positions(&self) -> BTreeMap<StorePath, u64> {
         let files = self.files.files.iter();
         let end = |file: &MappedFile| (self.disk.path(file.file), pos_of(file.wrote.into()));
         files.map(end).collect()

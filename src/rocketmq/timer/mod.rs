@@ -38,13 +38,12 @@ use super::options::Settings;
 use super::release::Release;
 use super::startup::TIMER_TOPIC;
 use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::collections::SortedMap;
 use crate::model::result::outcome::{Fate, FileFate};
 use crate::model::result::plan::Repair;
 use crate::model::{Finding, Outcome};
 use crate::store::{ReadError, Store, StorePath};
 use serde_json::{Value, json};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 /// Messages that were due in this period before the last write are checked too: recovery may have
@@ -71,7 +70,7 @@ struct TimerOutcome {
     /// The state of `TimerMessageStore` after its `load()`, as JSON with the broker's field names.
     state: Value,
     /// The write position of each timer log file, or `None` if the log fails to load.
-    write_positions: Option<SortedMap<StorePath, u64>>,
+    write_positions: Option<BTreeMap<StorePath, u64>>,
     /// The commit log offsets of the messages that will never be delivered.
     undelivered: BTreeSet<i64>,
     /// See [`BrokerStateAfterStartup::expired`].
@@ -81,7 +80,7 @@ struct TimerOutcome {
     /// See [`BrokerStateAfterStartup::timer_deliveries`].
     deliveries: Vec<TimerRead>,
     /// See [`BrokerStateAfterStartup::destroyed_deliveries`].
-    destroyed_deliveries: SortedMap<i64, MessageKeys>,
+    destroyed_deliveries: BTreeMap<i64, MessageKeys>,
 }
 
 /// Simulates the timer's startup after the store has recovered, and adds the results to the
@@ -251,7 +250,7 @@ fn state_dump(timer: &recover::TimerStore) -> Value {
 
 /// Records what recovery does to the timer's files. `write_positions` holds the write position of
 /// each timer log file.
-fn record_timer_file_changes(files: &mut [FileFate], write_positions: &SortedMap<StorePath, u64>) {
+fn record_timer_file_changes(files: &mut [FileFate], write_positions: &BTreeMap<StorePath, u64>) {
     for file in files {
         if file.role == AuxiliaryStore::TimerLog.id() {
             file.written = write_positions.get(&file.path).copied();

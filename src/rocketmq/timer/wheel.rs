@@ -1,12 +1,12 @@
 //! The timer wheel (`TimerWheel`), with one slot per tick (a second by default) for two weeks. Only
 //! slots that are in use are kept in memory.
 
-use crate::collections::{Order, SortedMap};
 use crate::decode::Cursor;
 use crate::decode::num::{java_div, java_rem, long_of, pos_of, u64_of, usize_of};
 use crate::rocketmq::format::timer::{self, SLOT, WHEEL_LENGTH, WheelSlot};
 use crate::store::find::is_zeros;
 use crate::store::{ReadAt, ReadError, ReadWindow};
+use std::collections::BTreeMap;
 
 /// The read size in bytes. The wheel file is 38 MB and mostly zeros.
 const BLOCK: u64 = 128 * SLOT;
@@ -17,7 +17,7 @@ const SLOTS: u64 = WHEEL_LENGTH / SLOT;
 pub struct TimerWheel {
     pub precision_ms: i64,
     /// The used slots, by their index in the file.
-    slots: SortedMap<i64, WheelSlot>,
+    slots: BTreeMap<i64, WheelSlot>,
 }
 
 impl TimerWheel {
@@ -25,7 +25,7 @@ impl TimerWheel {
     pub fn new(precision_ms: i64) -> Self {
         Self {
             precision_ms,
-            slots: SortedMap::new(),
+            slots: BTreeMap::new(),
         }
     }
 
@@ -115,7 +115,7 @@ impl TimerWheel {
             .filter(|(place, at, _)| *at >= ms && self.slot_index(*at) == **place)
             .map(|(_, ms, slot)| (ms, *slot))
             .collect();
-        slots.order_by_key(|(ms, _)| *ms);
+        slots.sort_by_key(|(ms, _)| *ms);
         slots
     }
 

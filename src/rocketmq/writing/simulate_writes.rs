@@ -12,7 +12,6 @@
 
 use super::record;
 use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
-use crate::collections::Order;
 use crate::decode::Cursor;
 use crate::decode::num::{long_len, long_of, pos_of};
 use crate::model::edit::{self, Edit};
@@ -122,7 +121,7 @@ fn name_new_index_files(store: &Store, time: i64) -> Vec<Edit> {
     let names = store.list(&dir).unwrap_or_default().into_iter();
     let mut names = Vec::from_iter(names.map(|entry| entry.name));
     names.retain(|name| name.starts_with("<new-"));
-    names.order_by_key(String::len);
+    names.sort_by_key(String::len);
     let rename = |(name, time): (&String, i64)| Edit::Rename {
         path: dir.join(name),
         to: dir.join(&format_timestamp(time)),

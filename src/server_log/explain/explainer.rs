@@ -6,12 +6,12 @@
 use super::events::{Event, MAX_PATHS_TO_EXAMINE};
 use super::scan::{NodeScan, ScanResult, Source};
 use super::{ExplainedLine, LogExplanation, LoggedNode, LoggedStartup};
-use crate::collections::{SortedMap, SortedSet};
 use crate::model::Fact;
 use crate::server_log::catalog::{Impact, LogCatalog};
 use crate::server_log::paste::{Entry, Level, PasteReader};
 use crate::server_log::search::SearchText;
 use crate::store::StorePath;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Once a log has this many entries of one broker, it is not searched for the others any more.
 const DECISIVE_EVIDENCE: u64 = 200;
@@ -33,7 +33,7 @@ struct Log {
     name: String,
     files: Vec<String>,
     /// For each broker, the nodes by name.
-    nodes: Vec<SortedMap<String, NodeScan>>,
+    nodes: Vec<BTreeMap<String, NodeScan>>,
     /// For each broker, the evidence of all nodes.
     evidence: Vec<u64>,
 }
@@ -67,7 +67,7 @@ impl LogExplainer {
         let mut log = previous.unwrap_or_else(|| Log {
             name: log_name.to_owned(),
             files: Vec::new(),
-            nodes: self.brokers.iter().map(|_| SortedMap::new()).collect(),
+            nodes: self.brokers.iter().map(|_| BTreeMap::new()).collect(),
             evidence: vec![0; self.brokers.len()],
         });
         let mut visit = |node: &str, entry: &Entry| log.read(&self.brokers, file, node, entry);
@@ -89,7 +89,7 @@ impl LogExplainer {
     /// Returns the most relevant known error, which is of use even if no text shows a broker.
     pub fn chief_error(&self) -> Option<ExplainedLine> {
         let nodes = self.logs.iter().flat_map(|log| &log.nodes);
-        let scans = nodes.flat_map(SortedMap::values);
+        let scans = nodes.flat_map(BTreeMap::values);
         let events = scans.flat_map(NodeScan::lines);
         events
             .filter(|event| event.cure.is_some() && event.is_recognised)
@@ -106,7 +106,7 @@ impl LogExplainer {
         let evidence_of = |scan: &NodeScan| evidence_of(scan, is_lenient);
         let evidence = |broker: usize| {
             let nodes = self.logs.iter().filter_map(|log| log.nodes.get(broker));
-            let scans = nodes.flat_map(SortedMap::values);
+            let scans = nodes.flat_map(BTreeMap::values);
             scans.map(evidence_of).fold(0, u64::saturating_add)
         };
         let writer = (0..self.brokers.len()).max_by_key(|broker| evidence(*broker));
@@ -226,11 +226,11 @@ fn without_digits(name: &str) -> String {
 
 /// Leaves out the other programs of a combined log, such as a database beside the brokers.
 fn broker_nodes(
-    mut nodes: SortedMap<String, NodeScan>,
+    mut nodes: BTreeMap<String, NodeScan>,
     is_named: bool,
     is_lenient: bool,
-) -> SortedMap<String, NodeScan> {
-    let mut brokers = SortedSet::new();
+) -> BTreeMap<String, NodeScan> {
+    let mut brokers = BTreeSet::new();
     let with_evidence = nodes
         .iter()
         .filter(|(_, scan)| evidence_of(scan, is_lenient) > 0);
@@ -316,7 +316,7 @@ fn assemble(catalog: &LogCatalog, results: Vec<NodeResult>) -> LogExplanation {
             .map(|path| (*path).to_owned())
             .collect();
     }
-    let mut listed = SortedSet::new();
+    let mut listed = BTreeSet::new();
     log.needs.retain(|path| listed.insert(path.clone()));
     log.needs.truncate(MAX_PATHS_TO_EXAMINE);
     log

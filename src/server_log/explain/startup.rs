@@ -1,7 +1,7 @@
 //! Tracks where the startups of one node begin, and how they end.
 
 use super::ending::Ending;
-use crate::collections::{SortedMap, SortedSet};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The number of partitions whose previous line is remembered. Few are recovered at the same time.
 const MAX_SUBJECTS: usize = 1000;
@@ -43,8 +43,8 @@ pub(super) struct Startup {
     pub has_host_error: bool,
     pub ending: Ending,
     /// The ids of the known lines.
-    pub seen_ids: SortedSet<&'static str>,
-    pub last_id_by_subject: SortedMap<String, &'static str>,
+    pub seen_ids: BTreeSet<&'static str>,
+    pub last_id_by_subject: BTreeMap<String, &'static str>,
 }
 
 impl Startup {

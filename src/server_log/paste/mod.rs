@@ -19,11 +19,11 @@ pub(super) use entries::Entry;
 pub(super) use prefix::Level;
 
 use super::layout::strip_ansi_colours;
-use crate::collections::SortedMap;
 use entries::EntryBuilder;
 use json::JsonRecords;
 use lines::{LineSplitter, RawLine};
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 
 /// The lines of further nodes count as lines without a node.
 const MAX_NODES: usize = 256;
@@ -69,7 +69,7 @@ impl PasteReader {
 /// The unfinished entry of each node, whose lines may be interleaved.
 #[derive(Default)]
 struct NodeEntries {
-    builders: SortedMap<String, EntryBuilder>,
+    builders: BTreeMap<String, EntryBuilder>,
     last_node: String,
     json: JsonRecords,
     line_number: u64,

@@ -7,13 +7,13 @@
 
 use super::sequential::BufferedReader;
 use super::{ArchiveDamage, past_end_error, read_by_blocks};
-use crate::collections::SortedMap;
 use crate::decode::num::{u64_of, usize_of};
 use crate::store::find::is_zeros;
 use crate::store::{ReadAt, ReadError};
 use miniz_oxide::inflate::stream::{InflateState, MinReset, inflate};
 use miniz_oxide::{DataFormat, MZFlush, MZStatus};
 use std::cell::{Cell, Ref, RefCell};
+use std::collections::BTreeMap;
 use std::ops::Range;
 use std::rc::Rc;
 
@@ -48,7 +48,7 @@ pub(super) struct SeekIndex {
     file_count: Cell<u64>,
     /// The decoder states from which decompression can resume. One is saved every `save_interval`
     /// spans (2 MiB chunks of output).
-    saved_decoders: RefCell<SortedMap<SpanKey, Rc<ResumableInflater>>>,
+    saved_decoders: RefCell<BTreeMap<SpanKey, Rc<ResumableInflater>>>,
     save_interval: Cell<usize>,
     parked_decoders: RefCell<Vec<(SpanKey, ResumableInflater)>>,
     cached_spans: RefCell<Vec<(SpanKey, DecodedSpan)>>,

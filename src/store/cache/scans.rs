@@ -5,7 +5,6 @@
 //! what is recorded there, and reads only the ranges that no earlier scan has reached.
 
 use super::scan_memory::{RecordedNotes, ScanMemory};
-use crate::collections::SortedMap;
 use crate::decode::num::usize_of;
 use crate::store::ReadAt;
 use crate::store::stripes::{
@@ -13,7 +12,7 @@ use crate::store::stripes::{
     VerifiedRecordRange,
 };
 use std::cell::{OnceCell, RefCell};
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::ops::{Bound, Range};
 use std::rc::Rc;
 
@@ -32,7 +31,7 @@ struct RecordedResult {
 /// The recorded results of one scanner.
 #[derive(Default)]
 struct ScanRecording {
-    by_end: SortedMap<u64, RecordedResult>,
+    by_end: BTreeMap<u64, RecordedResult>,
     /// The end of the furthest result, whether it was kept or not.
     scanned_to: u64,
     /// Set once a caller has asked for totals.
@@ -317,7 +316,7 @@ mod tests {
     /// Accepts every byte as a record, and copies it as its notes.
     struct CopyingScanner;
 
-    impl RecordScanner for CopyingScanner {
+    impl crate::store::stripes::RecordScanner for CopyingScanner {
         fn find_first_record(&self, _: &[u8], _: u64) -> Option<usize> {
             Some(0)
         }

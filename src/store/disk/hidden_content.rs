@@ -1,8 +1,8 @@
 //! Finds the entries of a folder on disk whose content a [`Store`] does not show.
 
 use super::{to_host_path, to_store_path};
-use crate::collections::SortedSet;
 use crate::store::{Store, StorePath};
+use std::collections::BTreeSet;
 use std::path::Path;
 use walkdir::WalkDir;
 
@@ -30,7 +30,7 @@ pub(crate) fn entries_with_hidden_content(store: &Store, folder: &StorePath) -> 
 }
 
 /// Returns the directories on the host in which the store's files have their own paths.
-fn host_directories(store: &Store) -> SortedSet<&Path> {
+fn host_directories(store: &Store) -> BTreeSet<&Path> {
     let roots = store.files().filter_map(|(path, file)| {
         let host = Path::new(file.host_path()?);
         let root = host.ancestors().nth(path.as_str().split('/').count());

@@ -2,7 +2,6 @@
 //! that affect it, and the cost of deleting it. The broker names the roles, and the texts
 //! `file.<role>` in [`crate::language`] explain them.
 
-use crate::collections::Order;
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Language, keys};
@@ -85,7 +84,7 @@ pub fn steps_affecting(outcome: &Outcome, path: &StorePath) -> Vec<Step> {
         .iter()
         .filter(|step| involves_file(step, path, file_index))
         .collect();
-    steps.order_by_cached_key(|step| severity_rank(step.kind));
+    steps.sort_by_cached_key(|step| severity_rank(step.kind));
     steps.into_iter().take(MAX_ITEMS).cloned().collect()
 }
 

@@ -3,7 +3,6 @@
 use super::words::{ClusterWords, invocation_for};
 use crate::advice::ClusterDiagnosis;
 use crate::advice::replicas::{ClusterCause, Need};
-use crate::collections::SortedSet;
 use crate::contents::node_report::NodeReport;
 use crate::contents::replicas::{ComparedNode, ReplicaComparison};
 use crate::facts;
@@ -11,6 +10,7 @@ use crate::language::{Language, Sentence, keys};
 use crate::model::result::advice::AdvisedAction;
 use crate::view_model::Tone;
 use crate::view_model::summary::{DescribedStep, Invocation, Summary};
+use std::collections::BTreeSet;
 
 /// The advice for a group of replicas.
 #[derive(Clone, Debug, PartialEq)]
@@ -60,7 +60,7 @@ pub fn replica_advice(comparison: &ReplicaComparison, language: Language) -> Rep
 
 fn advice_in(words: &ClusterWords<'_>, summary: Summary) -> ReplicaAdvice {
     let (comparison, action) = (words.diagnosis.comparison, words.diagnosis.action());
-    let leaders: SortedSet<_> = comparison.differing_logs().map(|log| log.leader).collect();
+    let leaders: BTreeSet<_> = comparison.differing_logs().map(|log| log.leader).collect();
     // One node that is given twice still gets its comparison.
     let mut obstacles = words.with_need(Need::Obstacle);
     let is_undecided = action == AdvisedAction::Unknown

@@ -3,10 +3,10 @@
 use super::commands::{lower_min_in_sync, unclean_election};
 use super::words::ClusterWords;
 use crate::advice::replicas::ClusterCause;
-use crate::collections::SortedMap;
 use crate::facts;
 use crate::language::keys;
 use crate::view_model::summary::{DescribedStep, step};
+use std::collections::BTreeMap;
 
 impl ClusterWords<'_> {
     /// An unclean election loses nothing only if every copy that can win it is complete.
@@ -27,7 +27,7 @@ impl ClusterWords<'_> {
     /// The setting applies to a whole topic, so its partition with the fewest replicas decides.
     pub(super) fn step_to_accept_writes(&self) -> Option<DescribedStep> {
         let unwritable = &self.diagnosis.comparison.gone.unwritable;
-        let mut by_topic: SortedMap<&str, usize> = SortedMap::new();
+        let mut by_topic: BTreeMap<&str, usize> = BTreeMap::new();
         for (name, remaining) in unwritable {
             let (topic, _) = name.rsplit_once('-')?;
             let fewest = by_topic.entry(topic).or_insert(*remaining);

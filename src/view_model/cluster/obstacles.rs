@@ -3,13 +3,13 @@
 use super::steps::limits_result;
 use super::words::{ClusterWords, NODE_PLACEHOLDER, texts_of};
 use crate::advice::replicas::{ClusterCause, ClusterProblem};
-use crate::collections::SortedMap;
 use crate::contents::replicas::{ComparedLog, IdentityKind, QuorumObstacle, Refusal};
 use crate::facts;
 use crate::language::escape::shell_word;
 use crate::language::{Sentence, keys};
 use crate::model::{Fact, Facts};
 use crate::view_model::summary::{DescribedStep, OpenQuestion, OtherAnswer, ShellCommand, step};
+use std::collections::BTreeMap;
 
 impl ClusterWords<'_> {
     /// Returns the step with the text `key`, and with its exception if it has one.
@@ -88,10 +88,10 @@ impl ClusterWords<'_> {
 
     /// Returns a command for each node. Together they export every record once. A partition comes
     /// from its best copy, and what that lacks from the others.
-    fn exports_of_all_records(&self) -> SortedMap<usize, ShellCommand> {
+    fn exports_of_all_records(&self) -> BTreeMap<usize, ShellCommand> {
         let logs = self.diagnosis.comparison.logs.iter();
         let logs = logs.filter(|log| !log.metadata && !log.repair.is_internal);
-        let mut filters: SortedMap<usize, Vec<String>> = SortedMap::new();
+        let mut filters: BTreeMap<usize, Vec<String>> = BTreeMap::new();
         for log in logs {
             let Some((topic, partition)) = log.name.rsplit_once('-') else {
                 continue;

@@ -3,7 +3,6 @@
 use super::commands::unclean_election_of_all;
 use super::words::{ClusterWords, repair_command};
 use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
-use crate::collections::{SortedMap, SortedSet};
 use crate::contents::replicas::{IdentityKind, Refusal};
 use crate::facts;
 use crate::language::{Sentence, keys};
@@ -14,6 +13,7 @@ use crate::model::result::advice::AdvisedAction;
 use crate::view_model::summary::{
     DescribedStep, OpenQuestion, OtherAnswer, ShellCommand, step, steps_for_findings,
 };
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 impl ClusterWords<'_> {
@@ -173,7 +173,7 @@ impl ClusterWords<'_> {
 
     /// Returns one step for each precaution, with all nodes that need it.
     fn precautions(&self) -> Vec<DescribedStep> {
-        let mut by_text: SortedMap<&str, (Vec<usize>, SortedSet<usize>)> = SortedMap::new();
+        let mut by_text: BTreeMap<&str, (Vec<usize>, BTreeSet<usize>)> = BTreeMap::new();
         let all = &self.diagnosis.problems;
         // The steps for a node that was analysed only in part include its precautions.
         let is_partial = |node: &usize| {
@@ -197,7 +197,7 @@ impl ClusterWords<'_> {
 
     fn steps_on_single_nodes(&self) -> Vec<DescribedStep> {
         let mut steps = Vec::new();
-        let mut by_node: SortedMap<usize, Vec<usize>> = SortedMap::new();
+        let mut by_node: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
         for (index, problem) in self.with_need(Need::OwnSteps) {
             if matches!(
                 problem.cause,
@@ -356,7 +356,7 @@ impl ClusterWords<'_> {
         };
         let problems = (known.iter()).filter_map(|at| self.diagnosis.problems.get(*at));
         let logs = problems.clone().flat_map(|it| &it.logs);
-        let names: SortedSet<_> = logs.map(|log| &*log.name).collect();
+        let names: BTreeSet<_> = logs.map(|log| &*log.name).collect();
         let mut facts = facts! { logs = self.list(names.iter().copied()) };
         if let Some(Range { start, end }) = times_of_holes(problems) {
             facts.extend(facts! { from = start, to = end });

@@ -2,7 +2,6 @@
 
 use crate::advice::ClusterDiagnosis;
 use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
-use crate::collections::SortedSet;
 use crate::contents::node_report::{ProblemLabels, Translations};
 use crate::contents::replicas::{
     ComparedLog, ComparedNode, IdentityKind, QuorumObstacle, Refusal, ReplicaComparison,
@@ -15,6 +14,7 @@ use crate::model::{Fact, Facts, Location};
 use crate::store::StorePath;
 use crate::view_model::common::name_list::first_names;
 use crate::view_model::summary::{Invocation, ShellCommand};
+use std::collections::BTreeSet;
 
 /// Stands for a node in a command, where only a copy or a summary of that node was given.
 pub const NODE_PLACEHOLDER: &str = "HOST:PATH";
@@ -197,7 +197,7 @@ impl ClusterWords<'_> {
         let comparison = self.diagnosis.comparison;
         let logs = comparison.logs.iter().filter(|log| !log.metadata);
         let copies = logs.flat_map(|log| log.nodes.iter().enumerate());
-        let brokers: SortedSet<_> = copies
+        let brokers: BTreeSet<_> = copies
             .filter_map(|(node, copy)| copy.start.and(Some(node)))
             .collect();
         match brokers.len() {

@@ -2,7 +2,6 @@
 //! defined by a localized text with the key `term.<broker>.<id>`. The text
 //! `spellings.<broker>.<id>` lists its spellings, separated by `|`.
 
-use crate::collections::Order;
 use crate::language::{Language, Sentence, TextStyle};
 use crate::model::Facts;
 use crate::model::result::outcome::BrokerUsed;
@@ -34,7 +33,7 @@ impl Glossary {
                 small.map(move |one| (one, key))
             })
             .collect();
-        spellings.order_by_key(|(spelling, _)| std::cmp::Reverse(spelling.len()));
+        spellings.sort_by_key(|(spelling, _)| std::cmp::Reverse(spelling.len()));
         Self(spellings)
     }
 

@@ -10,13 +10,13 @@
 //! The `Designs` program in each broker's test harness wrote the stores, and
 //! `build/site/lessons.rs` packs them for the page.
 
-use crate::collections::SortedMap;
 use crate::facts;
 use crate::language::{Language, Sentence};
 use crate::model::replay::map::LaneKind;
 use crate::model::result::losses::{Loss, LossFate};
 use crate::model::{Change, Facts, Outcome, Step};
 use crate::view_model::Tone;
+use std::collections::BTreeMap;
 
 /// The releases that wrote the stores, in the order of the columns.
 pub const RELEASES: [&str; 2] = ["rocketmq-4.9.3", "kafka-3.9.2"];
@@ -120,7 +120,7 @@ pub struct DesignComparisonColumn {
     first_scanned_offset: i64,
     /// The offset that the next message will get after recovery.
     next_offset: i64,
-    loss_by_offset: SortedMap<i64, LossFate>,
+    loss_by_offset: BTreeMap<i64, LossFate>,
     /// The number of lost messages that are still intact on disk.
     lost_but_intact: usize,
 }

@@ -1,7 +1,6 @@
 //! Describes the comparison of two recoveries: the results that differ, and the steps at which the
 //! recoveries diverge.
 
-use crate::collections::Order;
 use crate::contents::log_pair::{EntryTotals, LogComparison};
 use crate::decode::num::{long_len, long_of};
 use crate::facts;
@@ -217,7 +216,7 @@ pub fn describe_main_difference(
 /// to compare, and only that difference remains.
 fn worst_first(differs: &[ComparedVerdictField]) -> Vec<&ComparedVerdictField> {
     let mut sorted = Vec::from_iter(differs);
-    sorted.order_by_cached_key(|differs| (harm_of(differs), importance_rank(differs)));
+    sorted.sort_by_cached_key(|differs| (harm_of(differs), importance_rank(differs)));
     if let Some(ComparedVerdictField::End {
         right: EndKind::Unreadable,
         ..

@@ -1,7 +1,6 @@
 //! Chooses the ranges of the commit log that the diagram compresses into axis breaks, so that the
 //! part that recovery works on fills the width.
 
-use crate::collections::Order;
 use crate::contents::loss_map::LossMap;
 use crate::model::Outcome;
 use crate::model::replay::map::StoreStateAtStep;
@@ -52,7 +51,7 @@ impl CollapsedAxis {
     /// longest gaps qualify, and only if they would crowd out the data.
     fn from_active_ranges((start, end): (i64, i64), mut ranges: Vec<(i64, i64)>) -> Self {
         ranges.retain(|(from, to)| from <= to && *to >= start && *from <= end);
-        ranges.order();
+        ranges.sort();
         let active = ranges
             .iter()
             .copied()
@@ -66,9 +65,9 @@ impl CollapsedAxis {
             return Self::default();
         }
         gaps.retain(|gap| crowds_out_data(length(gap), active_bytes));
-        gaps.order_by_cached_key(|gap| Reverse(length(gap)));
+        gaps.sort_by_cached_key(|gap| Reverse(length(gap)));
         gaps.truncate(MAX_BREAKS);
-        gaps.order();
+        gaps.sort();
         Self {
             active: active.map(|(from, to)| (from.max(start), to.min(end))),
             breaks: gaps,

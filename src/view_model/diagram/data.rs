@@ -4,7 +4,6 @@
 use super::DiagramInput;
 use super::axis::CollapsedAxis;
 use super::pin::{Pins, SiteKind};
-use crate::collections::{Order, SortedMap};
 use crate::contents::loss_map::LossMap;
 use crate::model::Outcome;
 use crate::model::replay::lane::is_internal_topic;
@@ -16,7 +15,7 @@ use crate::view_model::common::scale::Scale;
 use crate::view_model::layout::lane_filter::QueueRowFilter;
 use crate::view_model::layout::timeline::TimelineLayout;
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The losses, axis breaks and row order that all diagrams of one recovery share.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -104,7 +103,7 @@ fn topics_or_partitions(
     layout: &TimelineLayout,
     losses: &LossMap,
 ) -> Vec<TopicOrPartition> {
-    let mut members: SortedMap<&str, TopicOrPartition> = SortedMap::new();
+    let mut members: BTreeMap<&str, TopicOrPartition> = BTreeMap::new();
     if outcome.broker.has_partitions() {
         for (index, partition) in outcome.partitions.iter().enumerate() {
             members.entry(&partition.name).or_default().partition = Some(index);
@@ -145,9 +144,8 @@ impl DiagramData {
     ) -> Self {
         let has_partitions = outcome.broker.has_partitions();
         let mut members = topics_or_partitions(outcome, layout, &losses);
-        members.order_by_cached_key(|member| {
-            Reverse(member.importance(outcome, final_state, &losses))
-        });
+        members
+            .sort_by_cached_key(|member| Reverse(member.importance(outcome, final_state, &losses)));
         // Damage in one of Kafka's internal partitions is as serious as any other, so a damaged one
         // is listed with the user partitions.
         let (internal, user) = members.into_iter().partition(|member| {
@@ -196,18 +194,18 @@ impl DiagramData {
             let mut kinds = pins.sites().map(|(_, site)| &site.kind);
             kinds.any(|kind| matches!(kind, SiteKind::Row(name) if *name == member.name))
         };
-        (self.user).order_by_cached_key(|member| member.lost == 0 && !is_pinned(member));
+        (self.user).sort_by_cached_key(|member| member.lost == 0 && !is_pinned(member));
         self
     }
 
     /// Puts the rows into the order of `other`, so that two pictures can be compared row by row.
     pub fn ordered_like(mut self, other: &Self) -> Self {
         let names = other.members().map(|member| member.name.as_str());
-        let ranks: SortedMap<&str, usize> = names.zip(0..).collect();
+        let ranks: BTreeMap<&str, usize> = names.zip(0..).collect();
         let rank = |member: &TopicOrPartition| ranks.get(member.name.as_str()).copied();
         let mut members = std::mem::take(&mut self.user);
         members.append(&mut self.internal);
-        members.order_by_cached_key(|member| rank(member).unwrap_or(usize::MAX));
+        members.sort_by_cached_key(|member| rank(member).unwrap_or(usize::MAX));
         (self.user, self.internal) = members.into_iter().partition(|member| match rank(member) {
             Some(rank) => rank < other.user.len(),
             None => !is_internal_topic(&member.name),
@@ -242,7 +240,7 @@ impl DiagramData {
             return None;
         }
         if input.outcome.broker.has_partitions() {
-            let by_name: SortedMap<&str, _> = self
+            let by_name: BTreeMap<&str, _> = self
                 .members()
                 .map(|member| (member.name.as_str(), member))
                 .collect();
@@ -284,7 +282,7 @@ impl DiagramData {
     /// Returns the number of user messages that each topic loses, as the diagram shows it. The
     /// user's own topics come first, and those that lose nothing are left out.
     pub fn user_losses_by_topic(&self, outcome: &Outcome) -> Vec<(&str, u64)> {
-        let mut topics: SortedMap<&str, u64> = SortedMap::new();
+        let mut topics: BTreeMap<&str, u64> = BTreeMap::new();
         for (name, row) in self.losses.rows.iter().filter(|(_, row)| row.user > 0) {
             let partition = name
                 .rsplit_once('-')
@@ -295,7 +293,7 @@ impl DiagramData {
             *lost = lost.saturating_add(row.user);
         }
         let mut topics: Vec<_> = topics.into_iter().collect();
-        topics.order_by_cached_key(|(topic, lost)| (is_internal_topic(topic), Reverse(*lost)));
+        topics.sort_by_cached_key(|(topic, lost)| (is_internal_topic(topic), Reverse(*lost)));
         topics
     }
 

@@ -9,7 +9,6 @@ use super::rows::{centre_line, label_text};
 use super::svg::{Element, VerticalExtent, group, text, text_ending_at, text_width};
 use crate::advice::ClusterDiagnosis;
 use crate::advice::replicas::{ClusterCause, ClusterProblem};
-use crate::collections::Order;
 use crate::contents::loss_map::LossClass;
 use crate::contents::replicas::{ComparedLog, CopiedRange, ReplicaComparison};
 use crate::decode::num::long_of;
@@ -89,7 +88,7 @@ fn draw_logs(
         .collect();
     let differing = logs.iter().filter(|log| is_affected(log)).count();
     logs.retain(|log| differing == 0 || is_affected(log));
-    logs.order_by_key(|log| {
+    logs.sort_by_key(|log| {
         let repair = &log.repair;
         (
             !log.metadata,

@@ -9,7 +9,6 @@ use super::svg::{
     Element, VerticalExtent, group, path, shorten_to_width, text, text_ending_at, text_width,
 };
 use super::{CollapsibleRowGroup, DiagramClickAction, DiagramInput, ExpandedRowGroups};
-use crate::collections::Order;
 use crate::contents::loss_map::{LossClass, LossRange, LossRanges};
 use crate::decode::num::long_of;
 use crate::facts;
@@ -271,7 +270,7 @@ impl<'d> DiagramRow<'d> {
         let mut ranges: Vec<_> = losses
             .flat_map(|losses| loss_ranges(input, losses))
             .collect();
-        ranges.order();
+        ranges.sort();
         let labelled = merge_touching_losses(ranges, track)
             .into_iter()
             .map(|(class, range)| {

@@ -3,7 +3,6 @@
 //! pinned queue is always shown, at the top.
 
 use super::lanes::name_sort_key;
-use crate::collections::Order;
 use crate::model::replay::map::{LaneState, StoreStateAtStep};
 use crate::model::replay::trace::{LaneEnd, LaneMove};
 use std::cmp::Reverse;
@@ -114,22 +113,22 @@ impl QueueRowFilter {
         match self.sort {
             QueueSortOrder::Most => {}
             QueueSortOrder::Name => {
-                rows.order_by(|(_, a), (_, b)| name_sort_key(a).cmp(&name_sort_key(b)))
+                rows.sort_by(|(_, a), (_, b)| name_sort_key(a).cmp(&name_sort_key(b)))
             }
-            QueueSortOrder::Cut => rows.order_by_cached_key(|(index, _)| {
+            QueueSortOrder::Cut => rows.sort_by_cached_key(|(index, _)| {
                 Reverse(state_of(index).map_or(0, |queue| queue.cut))
             }),
-            QueueSortOrder::Rebuilt => rows.order_by_cached_key(|(index, _)| {
+            QueueSortOrder::Rebuilt => rows.sort_by_cached_key(|(index, _)| {
                 Reverse(state_of(index).map_or(0, |queue| queue.rebuilt))
             }),
-            QueueSortOrder::Lagging => rows.order_by_cached_key(|(index, _)| {
+            QueueSortOrder::Lagging => rows.sort_by_cached_key(|(index, _)| {
                 state_of(index)
                     .and_then(stored_log_offset)
                     .unwrap_or(LaneEnd::EMPTY.log_offset)
             }),
         }
         // The sort is stable, so pinned queues move to the top and keep their order.
-        rows.order_by_cached_key(|(_, name)| !self.is_pinned(name));
+        rows.sort_by_cached_key(|(_, name)| !self.is_pinned(name));
         rows
     }
 }

@@ -1,6 +1,5 @@
 //! The order of the queues in a diagram.
 
-use crate::collections::Order;
 use crate::model::replay::map::{LaneKind, LaneState, StoreStateAtStep};
 
 /// Returns the queues' indices in `last.lanes`: truncated queues first, then rebuilt, then lagging,
@@ -13,7 +12,7 @@ pub fn queues_by_impact(last: &StoreStateAtStep) -> Vec<usize> {
         .enumerate()
         .filter(|(_, lane)| lane.lane.kind == LaneKind::Queue)
         .collect();
-    queues.order_by_cached_key(|(_, lane)| {
+    queues.sort_by_cached_key(|(_, lane)| {
         let empty = lane.end.entries == 0 && lane.cut == 0;
         let rank = (empty, lane.cut == 0, lane.rebuilt == 0, lane.end.log_offset);
         (rank, name_sort_key(&lane.lane.name))

@@ -1,6 +1,5 @@
 //! Which parts of each log file recovery has verified, skipped and truncated at one step.
 
-use crate::collections::Order;
 use crate::decode::num::long_of;
 use crate::model::replay::map::{FileState, LaneKind, StoreStateAtStep};
 use crate::model::replay::scanned_ranges::ScannedRanges;
@@ -179,8 +178,8 @@ impl LogLayout {
             files: files.map(span).collect(),
             dropped: truncated.to_vec(),
         };
-        log.files.order_by_key(|span| span.from);
-        log.dropped.order();
+        log.files.sort_by_key(|span| span.from);
+        log.dropped.sort();
         log
     }
 

@@ -1,11 +1,11 @@
 //! Computes the state of the store at any recovery step by replaying the trace from the nearest
 //! cached state. This takes less than one animation frame, even for a million steps.
 
-use crate::collections::SortedMap;
 use crate::model::replay::map::{FileState, StoreStateAtStep};
 use crate::model::{Outcome, Trace};
 use crate::store::StorePath;
 use foldhash::HashMap;
+use std::collections::BTreeMap;
 
 /// The amount of replay work between two cached states. Each recovery step counts as one, and so
 /// does each change that a step makes.
@@ -15,7 +15,7 @@ const CACHE_INTERVAL: usize = 512;
 #[derive(Default)]
 pub struct ReplayCache {
     /// The cached states, keyed by the number of the last step that each one includes.
-    cached_states: SortedMap<u32, StoreStateAtStep>,
+    cached_states: BTreeMap<u32, StoreStateAtStep>,
     /// The state of the store's files and queues after the last recovery step.
     pub last: StoreStateAtStep,
     /// The number of the last step that has been replayed.

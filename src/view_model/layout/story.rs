@@ -1,6 +1,5 @@
 //! Tells a recovery in about eight chapters. Each chapter is a run of consecutive steps.
 
-use crate::collections::{Order, SortedSet};
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
@@ -103,7 +102,7 @@ pub fn chapters(
         .filter_map(|(step, subject)| Some((step?, subject)))
         .collect();
     starts.retain(|(step, _)| failure.is_none_or(|failure| *step <= failure));
-    starts.order();
+    starts.sort();
     let ends = starts
         .iter()
         .skip(1)
@@ -263,7 +262,7 @@ impl Narrator<'_> {
                 .and_then(|file| self.last.kind_of(file))
                 == Some(LaneKind::Log)
         };
-        let (mut work, mut scanned) = (Work::default(), SortedSet::new());
+        let (mut work, mut scanned) = (Work::default(), BTreeSet::new());
         for change in steps.iter().flat_map(|step| &step.changes) {
             match *change {
                 // Kafka scans a segment twice if it first has to rebuild its index.

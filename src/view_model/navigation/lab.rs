@@ -6,7 +6,6 @@
 
 use super::route::Route;
 use crate::broker::{LogRecordSpan, RecoveryOptions};
-use crate::collections::Order;
 use crate::decode::field_names;
 use crate::decode::num::long_of;
 use crate::decode::{FieldRow, FieldTree, Value};
@@ -219,7 +218,7 @@ pub fn main_differences(before: &RecoveryComparison, language: Language) -> Vec<
     const MAX_RANK: u8 = 4;
     let mut differs: Vec<&ComparedVerdictField> = before.differs.iter().collect();
     differs.retain(|differs| side_by_side::importance_rank(differs) <= MAX_RANK);
-    differs.order_by_cached_key(|differs| side_by_side::importance_rank(differs));
+    differs.sort_by_cached_key(|differs| side_by_side::importance_rank(differs));
     let swap_sides = |differs: &ComparedVerdictField| {
         // The comparison has the current recovery on the left. Swap the sides, so that the earlier
         // value is shown first.

@@ -1,7 +1,6 @@
 //! Describes consumer offsets after recovery: where each group resumes, what it receives again or
 //! misses, and where each queue ends.
 
-use crate::collections::{Order, SortedMap};
 use crate::contents::consumer_offsets::{
     ConsumerOffsets, GroupProgress, MOVED_TO_QUEUE_END, MessageSpan, QueueEnds,
 };
@@ -149,7 +148,7 @@ pub struct GroupTotals<'p> {
 
 /// Returns the totals of each group. The group that skips the most messages comes first.
 pub fn totals_by_group(consumer_offsets: &ConsumerOffsets) -> Vec<GroupTotals<'_>> {
-    let mut groups: SortedMap<&str, GroupTotals<'_>> = SortedMap::new();
+    let mut groups: BTreeMap<&str, GroupTotals<'_>> = BTreeMap::new();
     for row in &consumer_offsets.groups {
         let totals = groups.entry(&row.group).or_default();
         let messages = |span: &Option<MessageSpan>| span.as_ref().map_or(0, |span| span.messages);
@@ -159,7 +158,7 @@ pub fn totals_by_group(consumer_offsets: &ConsumerOffsets) -> Vec<GroupTotals<'_
         totals.waiting = totals.waiting.saturating_add(row.diff.unwrap_or(0).max(0));
     }
     let mut groups: Vec<GroupTotals<'_>> = groups.into_values().collect();
-    groups.order_by_key(|totals| std::cmp::Reverse((totals.never, totals.again, totals.waiting)));
+    groups.sort_by_key(|totals| std::cmp::Reverse((totals.never, totals.again, totals.waiting)));
     groups
 }
 

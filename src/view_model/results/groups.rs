@@ -1,7 +1,6 @@
 //! Sorts the consumer groups by how much attention they need, and each group's queues likewise.
 
 use super::consumer_offsets::{GroupTotals, totals_by_group};
-use crate::collections::{Order, SortedMap};
 use crate::contents::consumer_offsets::{
     COMMIT_TRUNCATED, ConsumerOffsets, GroupProgress, QueueEnds,
 };
@@ -13,6 +12,7 @@ use crate::model::result::outcome::BrokerUsed;
 use crate::model::result::plan::Plan;
 use crate::model::{Fact, Finding};
 use crate::view_model::common::broker_terms::key_for_broker;
+use std::collections::BTreeMap;
 
 /// What a startup means for a group or for one of its queues. The most urgent sorts first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -172,14 +172,14 @@ pub fn consumer_groups_under_plans<'o>(
 ) -> Vec<ConsumerGroup<'o>> {
     let missed = [Plan::unrepaired(plans), plans.first()].map(|plan| {
         let rows = plan?.missed.as_ref()?.iter();
-        Some(SortedMap::from_iter(rows.map(|it| {
+        Some(BTreeMap::from_iter(rows.map(|it| {
             ((&it.group, &it.topic, it.queue_id), it.messages)
         })))
     });
-    let ends: SortedMap<_, _> = (offsets.topics.iter())
+    let ends: BTreeMap<_, _> = (offsets.topics.iter())
         .map(|ends| ((ends.topic.as_str(), ends.queue_id), ends))
         .collect();
-    let mut queues_by_group: SortedMap<&str, Vec<GroupQueue<'_>>> = SortedMap::new();
+    let mut queues_by_group: BTreeMap<&str, Vec<GroupQueue<'_>>> = BTreeMap::new();
     for row in &offsets.groups {
         let ends = ends.get(&(row.topic.as_str(), row.queue_id)).copied();
         let queues = queues_by_group.entry(&row.group).or_default();
@@ -191,7 +191,7 @@ pub fn consumer_groups_under_plans<'o>(
     let group = |totals| {
         let GroupTotals { group: name, .. } = totals;
         let mut queues = queues_by_group.remove(name).unwrap_or_default();
-        queues.order_by_cached_key(|queue| (queue.state, is_internal_topic(&queue.progress.topic)));
+        queues.sort_by_cached_key(|queue| (queue.state, is_internal_topic(&queue.progress.topic)));
         // The finding about retention names only the group that loses the most.
         let expires_unread = queues.iter().any(GroupQueue::expires_unread);
         let is_about_group = |it: &&Finding| {
@@ -217,7 +217,7 @@ pub fn consumer_groups_under_plans<'o>(
         }
     };
     let mut groups: Vec<_> = totals_by_group(offsets).into_iter().map(group).collect();
-    groups.order_by_key(|group| group.state);
+    groups.sort_by_key(|group| group.state);
     groups
 }
 

@@ -1,6 +1,5 @@
 //! Describes lost messages, both one by one and as totals.
 
-use crate::collections::SortedMap;
 use crate::contents::loss_table::{LostOffsets, LostTopic};
 use crate::facts;
 use crate::language::{Language, Sentence, keys, numbers};
@@ -8,6 +7,7 @@ use crate::model::result::losses::{Loss, LossCount, LossFate};
 use crate::model::result::outcome::BrokerUsed;
 use crate::model::result::plan::LossTotals;
 use crate::view_model::common::broker_terms;
+use std::collections::BTreeMap;
 
 /// Returns the label for the way in which a message is lost.
 pub fn loss_kind_label(fate: LossFate, language: Language) -> &'static str {
@@ -101,7 +101,7 @@ pub fn message_label_in(loss: &Loss, language: Language) -> String {
 /// there may be millions of lines.
 pub fn line_formatter(language: Language) -> impl Fn(&Loss) -> String {
     const LABEL_WIDTH: usize = 32;
-    let fates = SortedMap::from(
+    let fates = BTreeMap::from(
         LossFate::ALL.map(|kind| (kind, format!(" {:<12} ", loss_kind_label(kind, language)))),
     );
     move |loss| {

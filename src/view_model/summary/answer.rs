@@ -1,7 +1,6 @@
 //! The structure of every answer, for one store and for a cluster. It says each sentence once.
 
 use super::{DescribedStep, ListedCause, Summary, join_sentences, step};
-use crate::collections::Order;
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
 use crate::model::result::advice::AdvisedAction;
@@ -74,7 +73,7 @@ impl Answer {
     pub fn into_summary(mut self, language: Language) -> Summary {
         let mut said = Said::default();
         said.only_new(self.headline.clone());
-        self.causes.order_by_key(|cause| cause.is_downtime);
+        self.causes.sort_by_key(|cause| cause.is_downtime);
         let own = |cause: &ListedCause| (cause.costs.tone, cause.is_downtime);
         let all: Vec<_> = self.causes.iter().map(own).collect();
         for cause in &mut self.causes {

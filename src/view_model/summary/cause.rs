@@ -3,7 +3,6 @@
 use super::names::{list_names, mentions, same_applies_to, subject_of};
 use super::{SummaryContext, join_sentences};
 use crate::advice::{Headline, RepairEffect};
-use crate::collections::SortedSet;
 use crate::facts;
 use crate::language::{FindingText, Sentence, TextStyle, keys};
 use crate::model::Finding;
@@ -15,6 +14,7 @@ use crate::model::replay::reserved_names::is_built_in_group;
 use crate::model::result::damage::DamageKind;
 use crate::model::result::problem::{Cause, CauseKind, Problem, Remedy};
 use crate::store::StorePath;
+use std::collections::BTreeSet;
 
 /// Says what is wrong, in which file and at which offset.
 pub(super) fn describe_cause(context: &SummaryContext<'_>, problem: &Problem) -> Sentence {
@@ -115,7 +115,7 @@ pub(super) fn describe_consequences(context: &SummaryContext<'_>, problem: &Prob
             && !(finding.is(FindingRole::OutlastsTruncation) && problem.costs_less_as_advised())
             && (names_own_group || !is_of_brokers_own_group(finding))
     });
-    let mut seen = SortedSet::new();
+    let mut seen = BTreeSet::new();
     let describe = |first: &Finding| {
         let kinds = [
             FindingText::Statement,

@@ -1,10 +1,10 @@
 //! Builds the commands of the broker's own tools that a step needs.
 
 use super::invocation::ShellCommand;
-use crate::collections::{SortedMap, SortedSet};
 use crate::language::escape::shell_word;
 use crate::language::{FindingText, Language, sentence};
 use crate::model::{Facts, Finding};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The word of a [`FindingText::JointCommand`] that the parts replace.
 const PARTS: &str = "{parts}";
@@ -16,9 +16,9 @@ type Words = Vec<String>;
 pub(super) fn broker_commands<'f>(
     findings: impl Iterator<Item = &'f Finding>,
 ) -> Vec<ShellCommand> {
-    let mut seen = SortedSet::new();
+    let mut seen = BTreeSet::new();
     let mut commands: Vec<Gathered> = Vec::new();
-    let mut index_of_joint: SortedMap<Words, usize> = SortedMap::new();
+    let mut index_of_joint: BTreeMap<Words, usize> = BTreeMap::new();
     for finding in findings {
         let Some(single) = command_for(finding).filter(|words| seen.insert(words.clone())) else {
             continue;

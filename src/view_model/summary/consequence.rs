@@ -2,7 +2,6 @@
 //! another version in a comparison.
 
 use super::{Invocation, SummaryContext, cause, warnings, with_diagnosis};
-use crate::collections::Order;
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
 use crate::model::harm::Harm;
@@ -78,7 +77,7 @@ fn describe_costs(context: &SummaryContext<'_>) -> Sentence {
     // The count of the lost messages includes these.
     let is_counted = |it: &Finding| it.harm() == Some(Harm::LostMessages);
     hazards.retain(|hazard| context.lost_user_message_count() == 0 || !is_counted(hazard));
-    hazards.order_by_key(|hazard| hazard.severity);
+    hazards.sort_by_key(|hazard| hazard.severity);
     let mut side_effects = Vec::from_iter(
         hazards
             .iter()

@@ -13,7 +13,6 @@ use super::{
 use crate::advice::{
     AdvisedStep, Consequence, Headline, Objection, Problem, RepairEffect, StepKind, WaitReason,
 };
-use crate::collections::Order;
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
 use crate::model::effect::{ClaimSubject, Effect};
@@ -266,7 +265,7 @@ fn harm_clauses(context: &SummaryContext<'_>) -> Vec<(Harm, String)> {
     uncounted::remove_worded(&mut harms, &own);
     let describe = |(harm, amount)| Some((harm, harm_clause(context, harm, amount)?));
     let mut clauses: Vec<_> = harms.into_iter().filter_map(describe).chain(own).collect();
-    clauses.order_by_key(|(harm, _)| *harm);
+    clauses.sort_by_key(|(harm, _)| *harm);
     clauses.dedup_by(|(_, next), (_, last)| next == last);
     clauses
 }

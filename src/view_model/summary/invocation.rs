@@ -1,8 +1,8 @@
 //! The shell commands of the advice.
 
-use crate::collections::SortedSet;
 use crate::language::escape::shell_word;
 use crate::model::result::basis::Subject;
+use std::collections::BTreeSet;
 use std::fmt;
 
 /// The option with which a command answers for the store after its repair.
@@ -152,7 +152,7 @@ impl Invocation {
                 .paths
                 .iter()
                 .map(|path| path.trim_end_matches('/').rsplit_once('/'));
-            let parents: SortedSet<_> = parts.map(|parts| Some(parts?.0)).collect();
+            let parents: BTreeSet<_> = parts.map(|parts| Some(parts?.0)).collect();
             shared.paths = match (Vec::from_iter(parents).as_slice(), settings) {
                 ([Some(parent)], _) if !parent.is_empty() => vec![(*parent).to_owned()],
                 (_, Some((_, file))) => vec![file.clone()],

@@ -1,10 +1,10 @@
 //! Lists the names of groups, queues and files in a sentence.
 
-use crate::collections::SortedSet;
 use crate::facts;
 use crate::language::{Language, Sentence, keys};
 use crate::model::{Fact, Finding};
 use crate::view_model::common::name_list::first_names;
+use std::collections::BTreeSet;
 
 /// A list of up to this many names is complete.
 const MAX_NAMES: usize = 8;
@@ -13,7 +13,7 @@ const EXAMPLES: usize = 3;
 
 /// Lists the first few different `names`.
 pub(super) fn list_names<'n>(names: impl Iterator<Item = &'n str>, language: Language) -> String {
-    let mut seen = SortedSet::new();
+    let mut seen = BTreeSet::new();
     let names = Vec::from_iter(names.filter(|name| seen.insert(*name)));
     let shown = if names.len() > MAX_NAMES {
         EXAMPLES

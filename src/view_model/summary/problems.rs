@@ -7,7 +7,6 @@ use super::names::{list_names, mentions, same_applies_to, subject_of};
 use super::sites::{is_retention, site_of};
 use super::{SummaryContext, join_sentences};
 use crate::advice::Consequence;
-use crate::collections::{Order, SortedSet};
 use crate::decode::num::long_of;
 use crate::facts;
 use crate::language::{Language, Sentence, keys, numbers};
@@ -22,6 +21,7 @@ use crate::view_model::common::name_list::join_names;
 use crate::view_model::diagram::pin::{LeastLoss, Pin};
 use crate::view_model::results::losses::topic_label;
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
 /// This many faults of the logs have an entry of their own. The others share one.
 const MAX_FAULTS: usize = 4;
@@ -68,7 +68,7 @@ pub(super) fn listed_causes(context: &SummaryContext<'_>) -> Vec<ListedCause> {
     let (explained, faults): (Entry<'_>, _) = faults.into_iter().partition(|(_, problem)| {
         uncertain.is_some() && problem.cause.kind == CauseKind::Unreachable
     });
-    let mut costs = SortedSet::new();
+    let mut costs = BTreeSet::new();
     let describe = |(number, entry): (usize, Entry<'_>)| {
         let (indexes, problems): (_, Vec<_>) = entry.into_iter().unzip();
         let brief = describe_causes(context, &problems);
@@ -226,7 +226,7 @@ fn least_loss(context: &SummaryContext<'_>, problem: &Problem) -> Option<LeastLo
 }
 
 /// Returns the kind of the cause, and those of the findings.
-fn kinds_in(problem: &Problem) -> SortedSet<&str> {
+fn kinds_in(problem: &Problem) -> BTreeSet<&str> {
     let of_findings = problem.findings.iter().map(|finding| finding.id.as_str());
     of_findings.chain([problem.id()]).collect()
 }
@@ -386,7 +386,7 @@ fn describe_altered(
 fn losing_names(context: &SummaryContext<'_>, cost: &Cost, cause: &Sentence) -> Facts {
     let language = context.language;
     let mut losing = Vec::from_iter(cost.topics.iter().chain(&cost.queues));
-    losing.order_by_key(|(_, lost)| Reverse(**lost));
+    losing.sort_by_key(|(_, lost)| Reverse(**lost));
     let names = match losing.as_slice() {
         [(only, _)] if mentions(cause, only) || is_internal_topic(only) => return Facts::new(),
         [(only, _)] => topic_label(only, language).to_string(),

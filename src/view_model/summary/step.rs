@@ -3,11 +3,11 @@
 use super::commands::{broker_commands, has_command};
 use super::invocation::{AS_ONLY_COPY, ShellCommand};
 use super::names::{name_the_others, subject_of};
-use crate::collections::SortedSet;
 use crate::facts;
 use crate::language::{FindingText, Language, Sentence, keys};
 use crate::model::Finding;
 use crate::model::result::advice::AdvisedAction;
+use std::collections::BTreeSet;
 
 /// This many findings of one kind get a step of their own. The last step names the others.
 const MAX_STEPS_OF_A_KIND: usize = 3;
@@ -119,7 +119,7 @@ pub(super) fn steps_for_kind(findings: &[&Finding], language: Language) -> Vec<D
     let has_commands = findings.iter().any(|finding| has_command(finding));
     let most = if has_commands { 1 } else { MAX_STEPS_OF_A_KIND };
     let (mut steps, mut others) = (Vec::<DescribedStep>::new(), Vec::new());
-    let mut wordings = SortedSet::new();
+    let mut wordings = BTreeSet::new();
     for finding in worded {
         let own = step_for(finding, language);
         if own.sentence.is_empty() || steps.iter().any(|known| known.sentence == own.sentence) {
@@ -140,11 +140,11 @@ pub(super) fn steps_for_kind(findings: &[&Finding], language: Language) -> Vec<D
             false => keys::FIX_SAME,
         };
         let others = name_the_others(same, &last.sentence, others.into_iter(), language);
-        let subjects = SortedSet::from_iter(findings.iter().map(|it| subject_of(it)));
+        let subjects = BTreeSet::from_iter(findings.iter().map(|it| subject_of(it)));
         let commanded = findings
             .iter()
             .filter(|it| has_command(it) && !it.is_after_repair());
-        let has_more = SortedSet::from_iter(commanded.map(|it| &it.scopes)).len() > subjects.len();
+        let has_more = BTreeSet::from_iter(commanded.map(|it| &it.scopes)).len() > subjects.len();
         let scope = has_more.then(|| language.sentence(keys::FIX_COMMANDS_COVER, &facts! {}));
         DescribedStep {
             commands: broker_commands(findings.iter().copied()),

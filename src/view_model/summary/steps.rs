@@ -5,7 +5,6 @@ use super::names::list_names;
 use super::step::{step, steps_for_kind};
 use super::{DescribedStep, SummaryContext, join_sentences};
 use crate::advice::{AdvisedStep, Assumption, StepKind};
-use crate::collections::SortedSet;
 use crate::facts;
 use crate::language::escape::shell_word;
 use crate::language::{FindingText, Language, Sentence, keys};
@@ -20,6 +19,7 @@ use crate::model::result::problem::Remedy;
 use crate::model::{Fact, Facts, Finding, ids};
 use crate::view_model::results::plans;
 use crate::view_model::results::verdict::order_without_plans;
+use std::collections::BTreeSet;
 
 pub(super) fn describe_steps(
     context: &SummaryContext<'_>,
@@ -364,9 +364,9 @@ impl StepWords<'_> {
         let context = self.context;
         let problems = step.problems.iter();
         let problems = problems.filter_map(|index| context.diagnosis.problems().get(*index));
-        let logs = SortedSet::from_iter(problems.filter_map(|it| it.log(context.outcome)));
+        let logs = BTreeSet::from_iter(problems.filter_map(|it| it.log(context.outcome)));
         let topics = logs.iter().filter_map(|log| log.as_str().rsplit_once('-'));
-        let topics = SortedSet::from_iter(topics.map(|(topic, _)| topic));
+        let topics = BTreeSet::from_iter(topics.map(|(topic, _)| topic));
         let names = list_names(topics.into_iter(), context.language);
         plain(context.sentence(keys::FIX_REWRITE_COMPACTED, &facts! { names = names }))
     }

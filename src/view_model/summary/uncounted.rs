@@ -2,10 +2,10 @@
 
 use super::SummaryContext;
 use crate::advice::Problem;
-use crate::collections::{SortedMap, SortedSet};
 use crate::language::FindingText;
 use crate::model::finding::FindingRole;
 use crate::model::harm::Harm;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns the text `kind` for each such harm that `problems` do as it is.
 pub(super) fn of_problems<'p>(
@@ -13,7 +13,7 @@ pub(super) fn of_problems<'p>(
     kind: FindingText,
     problems: impl IntoIterator<Item = &'p Problem>,
 ) -> Vec<(Harm, String)> {
-    let mut ids = SortedSet::new();
+    let mut ids = BTreeSet::new();
     // The records of a missing segment are counted, unless its log is compacted.
     let findings = problems.into_iter().flat_map(|problem| {
         let findings = problem.findings.iter();
@@ -32,6 +32,6 @@ pub(super) fn of_causes(context: &SummaryContext<'_>, kind: FindingText) -> Vec<
 }
 
 /// Removes those `harms` that have no count, and for which the findings have their `own` words.
-pub(super) fn remove_worded(harms: &mut SortedMap<Harm, Option<u64>>, own: &[(Harm, String)]) {
+pub(super) fn remove_worded(harms: &mut BTreeMap<Harm, Option<u64>>, own: &[(Harm, String)]) {
     harms.retain(|harm, amount| amount.is_some() || own.iter().all(|(other, _)| other != harm));
 }

@@ -1,12 +1,12 @@
 //! The warnings and errors that the advice does not answer, each in one short sentence.
 
 use super::{SummaryContext, Warning};
-use crate::collections::{Order, SortedSet};
 use crate::language::{FindingText, keys};
 use crate::model::Finding;
 use crate::model::finding::FindingRole;
 use crate::model::harm::Harm;
 use crate::model::result::problem::{Problem, Remedy};
+use std::collections::BTreeSet;
 
 /// Returns the warnings without duplicate texts. The first warning of each kind comes before all
 /// repetitions, and each of the two parts is sorted by severity.
@@ -15,7 +15,7 @@ pub(super) fn warnings(context: &SummaryContext<'_>, hazards: &[Finding]) -> Vec
     let (causes, others): (Vec<&Problem>, Vec<_>) = problems.partition(|it| it.is_cause());
     let of_causes = causes.iter().flat_map(|problem| &problem.findings);
     let of_causes = of_causes.filter(|it| !it.is_item());
-    let explained = SortedSet::from_iter(of_causes.clone().map(|it| &it.id));
+    let explained = BTreeSet::from_iter(of_causes.clone().map(|it| &it.id));
     // The headline already names a file that is absent.
     let files = &context.diagnosis.basis().files;
     let named_path = files.facts.get("path").filter(|_| files.is_decisive);
@@ -24,23 +24,23 @@ pub(super) fn warnings(context: &SummaryContext<'_>, hazards: &[Finding]) -> Vec
         .filter(|it| it.is_serious() && !it.is_item())
         .filter(|it| named_path.is_none() || it.facts.get("path") != named_path);
     let mut seen_texts =
-        SortedSet::from_iter(of_causes.map(|it| warning_for(context, it).short.to_string()));
+        BTreeSet::from_iter(of_causes.map(|it| warning_for(context, it).short.to_string()));
     let warnings = findings
         .map(|finding| warning_for(context, finding))
         .filter(|warning| seen_texts.insert(warning.short.to_string()));
-    let mut seen_ids = SortedSet::new();
+    let mut seen_ids = BTreeSet::new();
     let (mut first_of_kind, mut repetitions): (Vec<_>, Vec<_>) =
         warnings.partition(|warning| seen_ids.insert(warning.finding.id.clone()));
     let severity = |warning: &Warning| warning.finding.severity;
-    first_of_kind.order_by_cached_key(severity);
-    repetitions.order_by_cached_key(severity);
+    first_of_kind.sort_by_cached_key(severity);
+    repetitions.sort_by_cached_key(severity);
     first_of_kind.extend(repetitions);
     // A step can have another count of the same harm, which presumes the repair.
     let remedies = causes.iter().flat_map(|problem| &problem.remedies);
     let repaired = remedies
         .filter_map(Remedy::finding)
         .filter(|it| it.is_after_repair());
-    let mut recounted = SortedSet::from_iter(repaired.map(Finding::harm));
+    let mut recounted = BTreeSet::from_iter(repaired.map(Finding::harm));
     let ledgers = context
         .diagnosis
         .as_it_is()

@@ -10,7 +10,6 @@ use super::walk::{
     SegmentFile, list_segment_files, none_if_thrown, records_with_locations, requested_release,
 };
 use crate::broker::RecoveryOptions;
-use crate::collections::Order;
 use crate::contents::rows::{
     Explanation, FetchFrom, FetchRequest, FetchResponse, FetchStep, RecoveredLogState, RowFate,
     TargetMessage,
@@ -46,7 +45,7 @@ pub fn fetch(
         .filter(|log| log.path.parent() == dir)
         .filter_map(Segment::new)
         .collect();
-    segments.order_by_key(|segment| segment.base);
+    segments.sort_by_key(|segment| segment.base);
     let mut tracer = FetchTracer {
         disk: Overlay::over(store),
         store,

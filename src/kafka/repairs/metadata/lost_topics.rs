@@ -3,7 +3,6 @@
 
 use super::encoding::{config_record, partition_record, topic_record};
 use crate::broker::RecoveryOptions;
-use crate::collections::{SortedMap, SortedSet};
 use crate::kafka::analysis::intact_batches::for_each_intact_batch;
 use crate::kafka::analysis::retention::compacted_topics;
 use crate::kafka::analysis::tiered::tiered_topics;
@@ -46,8 +45,8 @@ impl StoredTopic {
     /// Lists the topics whose folders have one of `marks`, unless their deletion has begun. If a
     /// partition has several such folders, the one without a mark counts.
     pub fn list(store: &Store, marks: &[DirSuffix]) -> Result<Vec<Self>, ReadError> {
-        let mut by_name: SortedMap<String, SortedMap<_, BTreeMap<_, _>>> = SortedMap::new();
-        let mut deleted_ids = SortedSet::new();
+        let mut by_name: BTreeMap<String, BTreeMap<_, BTreeMap<_, _>>> = BTreeMap::new();
+        let mut deleted_ids = BTreeSet::new();
         for dir in store.dirs().filter(|dir| !dir.as_str().contains('/')) {
             let Some(name) = layout::parse_dir_name(dir.as_str(), &DirSuffix::ALL) else {
                 continue;
@@ -126,7 +125,7 @@ fn is_stray_folder(dir: &StorePath) -> bool {
 }
 
 /// Gives the folders without an id to the only topic of their name, if it lacks those partitions.
-fn adopt_folders_without_id(by_id: &mut SortedMap<Option<String>, BTreeMap<i32, StorePath>>) {
+fn adopt_folders_without_id(by_id: &mut BTreeMap<Option<String>, BTreeMap<i32, StorePath>>) {
     let mut all: Vec<_> = by_id.iter_mut().collect();
     if let [(None, unidentified), (_, identified)] = all.as_mut_slice()
         && unidentified
@@ -140,7 +139,7 @@ fn adopt_folders_without_id(by_id: &mut SortedMap<Option<String>, BTreeMap<i32, 
 
 /// What the contents of the partitions show about the lost metadata.
 pub(super) struct FolderEvidence {
-    highest_epochs: SortedMap<StorePath, i32>,
+    highest_epochs: BTreeMap<StorePath, i32>,
     /// It is [`NO_PRODUCER_ID`] if no batch has one.
     pub highest_producer: i64,
     pub newest_ms: i64,
@@ -152,7 +151,7 @@ impl FolderEvidence {
     /// Reads every batch of `topics`.
     pub fn scan(store: &Store, topics: &[StoredTopic]) -> Result<Self, ReadError> {
         let mut evidence = Self {
-            highest_epochs: SortedMap::new(),
+            highest_epochs: BTreeMap::new(),
             highest_producer: NO_PRODUCER_ID,
             newest_ms: 0,
             compacted: compacted_topics(store).collect(),

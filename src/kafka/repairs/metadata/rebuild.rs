@@ -12,7 +12,6 @@ use super::new_log::{SoleNode, delete_empty_log};
 use super::strays::Selection;
 use crate::broker::RecoveryOptions;
 use crate::broker::advisor::SimulatedStartup;
-use crate::collections::SortedSet;
 use crate::decode::num::{long_of, u64_of};
 use crate::facts;
 use crate::kafka::analysis::consumer::LoadedBroker;
@@ -30,6 +29,7 @@ use crate::model::edit::{self, Edit};
 use crate::model::result::plan::Repair;
 use crate::model::{Fact, Finding, Outcome, Scope, Severity};
 use crate::store::{ReadError, Store, StorePath};
+use std::collections::BTreeSet;
 
 /// The epoch of a quorum's first leader.
 const FIRST_RAFT_EPOCH: i32 = 1;
@@ -237,7 +237,7 @@ impl<'s> Rebuild<'s> {
 
     /// Returns the edit that writes the records. `prepared` has the folders in their places.
     fn log_edit(&self, prepared: &Store) -> Result<Option<Edit>, ReadError> {
-        let names: SortedSet<&str> = self
+        let names: BTreeSet<&str> = self
             .topics
             .restored
             .iter()
@@ -250,7 +250,7 @@ impl<'s> Rebuild<'s> {
 
         let mut records = self.features.clone();
         let successors = image.partitions().filter(|(name, ..)| names.contains(name));
-        let successors: SortedSet<_> = successors
+        let successors: BTreeSet<_> = successors
             .filter_map(|(_, id, ..)| checkpoint::decode_uuid(id))
             .collect();
         records.extend(successors.iter().map(remove_topic_record));

@@ -4,7 +4,6 @@
 //! names, which clients create just by asking for them.
 
 use super::lost_topics::{FolderEvidence, StoredTopic};
-use crate::collections::{SortedMap, SortedSet};
 use crate::decode::hex;
 use crate::kafka::analysis::intact_batches::for_each_intact_batch;
 use crate::kafka::format::checkpoint;
@@ -16,6 +15,7 @@ use crate::kafka::open::leader_epochs::read_leader_epochs;
 use crate::kafka::topics;
 use crate::model::edit::Edit;
 use crate::store::{ReadError, Store, StorePath};
+use std::collections::{BTreeMap, BTreeSet};
 use std::slice;
 
 /// The topics that a rebuild changes.
@@ -34,7 +34,7 @@ impl Selection {
         marks: &[DirSuffix],
     ) -> Result<Self, ReadError> {
         let known_ids = image.topic_ids();
-        let known_names: SortedSet<&str> = image.partitions().map(|(name, ..)| name).collect();
+        let known_names: BTreeSet<&str> = image.partitions().map(|(name, ..)| name).collect();
         let is_known =
             |topic: &StoredTopic| topic.id.as_deref().is_some_and(|id| known_ids.contains(id));
         let mut all = StoredTopic::list(store, marks)?;
@@ -66,7 +66,7 @@ impl Selection {
     /// Selects those of `strays` that hide no newer record of the `current` topics.
     fn of_strays(store: &Store, strays: Vec<StoredTopic>, current: &[StoredTopic]) -> Self {
         let written = current.iter().filter(|topic| topic.has_records(store));
-        let written: SortedSet<&str> = written.map(|topic| topic.name.as_str()).collect();
+        let written: BTreeSet<&str> = written.map(|topic| topic.name.as_str()).collect();
         let is_superseded = |topic: &StoredTopic| written.contains(topic.name.as_str());
         let has_new_records = written.iter().any(|name| !topics::is_internal(name));
         let reuses_offsets = strays
@@ -86,7 +86,7 @@ impl Selection {
         if !restored.iter().any(|topic| has_user_records(store, topic)) {
             return Self::default();
         }
-        let names: SortedSet<&String> = restored.iter().map(|topic| &topic.name).collect();
+        let names: BTreeSet<&String> = restored.iter().map(|topic| &topic.name).collect();
         let replaced = current.iter().filter(|topic| names.contains(&topic.name));
         Self {
             replaced: replaced.cloned().collect(),
@@ -151,7 +151,7 @@ impl Selection {
         let Some(old) = read_offset_checkpoint(store, &path) else {
             return Ok(None);
         };
-        let replaced: SortedSet<&String> = self.replaced.iter().map(|topic| &topic.name).collect();
+        let replaced: BTreeSet<&String> = self.replaced.iter().map(|topic| &topic.name).collect();
         let mut entries = old.clone();
         entries.retain(|(name, ..)| !replaced.contains(name));
         if path.as_str() == layout::LOG_START_OFFSETS {
@@ -184,7 +184,7 @@ fn drop_earlier_strays(
             .into_iter()
             .flatten()
             .map(|(topic, ..)| topic)
-            .collect::<SortedSet<_>>()
+            .collect::<BTreeSet<_>>()
     });
     let in_place: Vec<_> = unknown
         .iter()
@@ -208,7 +208,7 @@ fn newest_of_each_name(
     let newest_ms = |topic: &StoredTopic| {
         FolderEvidence::scan(store, slice::from_ref(topic)).map(|evidence| evidence.newest_ms)
     };
-    let mut by_name = SortedMap::new();
+    let mut by_name = BTreeMap::new();
     for topic in all {
         match by_name.get(&topic.name) {
             Some(rival) if newest_ms(rival)? >= newest_ms(&topic)? => {}

@@ -5,7 +5,6 @@
 
 use super::lost_topics::{FolderEvidence, StoredTopic};
 use crate::broker::RecoveryOptions;
-use crate::collections::SortedSet;
 use crate::kafka::format::layout::DirSuffix;
 use crate::kafka::open::cluster::{cluster_id_of_partitions, is_zookeeper_directory, read_node_id};
 use crate::kafka::open::host::has_unused_directory;
@@ -13,6 +12,7 @@ use crate::kafka::open::missing_directories::missing_directories_finding;
 use crate::kafka::options::file::{PROVIDED, ZOOKEEPER};
 use crate::store::{ReadError, Store};
 use serde_json::{Map, json};
+use std::collections::BTreeSet;
 
 const TEMPLATE: &str = include_str!("znodes.sh");
 
@@ -71,7 +71,7 @@ fn objection(store: &Store, options: &RecoveryOptions, topics: &[StoredTopic]) -
     {
         return Some("partitions are missing; give every directory of log.dirs".to_owned());
     }
-    let mut names = SortedSet::new();
+    let mut names = BTreeSet::new();
     topics.iter().find_map(|topic| {
         let name = &topic.name;
         if !is_legal_name(name) || !names.insert(name) {

@@ -9,7 +9,6 @@
 //! transaction. The rest of the segment is recovered batch by batch.
 
 use super::{LogSegment, RecoveryCursor, ValidBatchTotals, restore_leader_epoch};
-use crate::collections::{Order, SortedMap};
 use crate::decode::num::u64_of;
 use crate::kafka::format::batch::{NO_LEADER_EPOCH, NO_PRODUCER_ID};
 use crate::kafka::options::SegmentConfig;
@@ -24,7 +23,7 @@ use crate::store::cache::MemoryBudget;
 use crate::store::same_bytes::{have_same_origin, have_same_prefix};
 use crate::store::{ReadAt, ReadError, StorePath};
 use std::cell::RefCell;
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
 /// A prefix is worth saving if it spares later recoveries this many more bytes.
@@ -36,7 +35,7 @@ const MAX_HISTORY_ENTRIES: usize = 10_000;
 
 /// The saved prefixes of a store and of its edited copies.
 struct SavedPrefixes {
-    by_segment: RefCell<SortedMap<StorePath, Vec<Rc<SavedPrefix>>>>,
+    by_segment: RefCell<BTreeMap<StorePath, Vec<Rc<SavedPrefix>>>>,
     budget: MemoryBudget,
 }
 
@@ -71,7 +70,7 @@ struct IndexingRules {
 #[derive(Clone, Default)]
 pub(super) struct PrefixHistory {
     events: Vec<Event>,
-    producers: SortedMap<i64, ProducerHistory>,
+    producers: BTreeMap<i64, ProducerHistory>,
     max_epoch: Option<i32>,
     last_base_offset: i64,
     next_offset: i64,
@@ -336,7 +335,7 @@ impl LogSegment {
         let path = self.path();
         let mut batches = BatchReader::for_headers(&*prefix.file, &path, 0, self.size);
         let mut histories = Vec::from_iter(prefix.history.producers.values());
-        histories.order_by_key(|producer| producer.first_position);
+        histories.sort_by_key(|producer| producer.first_position);
         for batch in histories.iter().flat_map(|producer| &producer.last_batches) {
             self.update_producers(broker, producers, &mut batches, batch)?;
         }

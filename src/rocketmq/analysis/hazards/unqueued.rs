@@ -6,7 +6,6 @@
 //! message by message, only if the two sets differ.
 
 use super::{all_releases, releases_where, releases_with_rule};
-use crate::collections::SortedMap;
 use crate::decode::Cursor;
 use crate::decode::num::{java_div, java_rem, long_of, pos_of, usize_of};
 use crate::model::result::outcome::{EndKind, StartupEnd};
@@ -140,8 +139,8 @@ pub struct UnqueuedMessages {
 /// All unqueued messages, grouped by reason.
 #[derive(Default)]
 pub struct UnqueuedByReason {
-    groups: SortedMap<UnqueuedReason, UnqueuedMessages>,
-    last_by_queue: SortedMap<String, LastUnqueuedMessage>,
+    groups: BTreeMap<UnqueuedReason, UnqueuedMessages>,
+    last_by_queue: BTreeMap<String, LastUnqueuedMessage>,
 }
 
 impl UnqueuedByReason {

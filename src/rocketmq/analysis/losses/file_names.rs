@@ -2,12 +2,12 @@
 //! log offset. If the name is wrong, queue entries point to the wrong bytes, or the broker does not
 //! start.
 
-use crate::collections::SortedSet;
 use crate::decode::num::long_of;
 use crate::model::edit::Edit;
 use crate::rocketmq::format::layout::{self, FileRole, Layout};
 use crate::rocketmq::records;
 use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use std::collections::BTreeSet;
 
 struct LogFile<'l> {
     path: &'l StorePath,
@@ -50,7 +50,7 @@ pub(crate) fn misnamed_file_rename_edits(store: &Store) -> Result<Vec<Edit>, Rea
     let layout = Layout::of(store);
     let files = log_files(store, &layout);
     let mut edits = Vec::new();
-    let mut new_starts = SortedSet::new();
+    let mut new_starts = BTreeSet::new();
     for file in &files {
         let is_adjacent_at = |start| file.is_adjacent_at(start, &files);
         // A name that makes the file adjacent to another log file is correct, so the file need not

@@ -2,7 +2,6 @@
 //! and created again. The log keeps every generation of the topic until retention deletes it.
 
 use super::queues::RecordQueueResolver;
-use crate::collections::SortedMap;
 use crate::decode::num::java_int;
 use crate::rocketmq::format::consume_queue::Unit;
 use crate::rocketmq::format::layout::QueueKey;
@@ -10,10 +9,11 @@ use crate::rocketmq::format::{message, topics};
 use crate::rocketmq::records::{self, Record, RecordDetail, ScanItem};
 use crate::rocketmq::startup::record::dispatch_request::DispatchProperties;
 use crate::store::{ReadError, Store};
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// For each queue that begins again, the first entry of every later generation, in log order.
-pub(crate) type Restarts = SortedMap<QueueKey, Vec<Unit>>;
+pub(crate) type Restarts = BTreeMap<QueueKey, Vec<Unit>>;
 
 #[derive(Default)]
 struct QueueHistory {
@@ -46,7 +46,7 @@ impl QueueHistory {
 }
 
 #[derive(Default)]
-struct Histories(SortedMap<Vec<u8>, SortedMap<i32, QueueHistory>>);
+struct Histories(BTreeMap<Vec<u8>, BTreeMap<i32, QueueHistory>>);
 
 impl Histories {
     fn update(&mut self, topic: &[u8], id: i32, change: impl FnOnce(&mut QueueHistory)) {

@@ -6,13 +6,13 @@
 //! unchanged, so they are part of the identity. Two sends can agree even in those, so a record
 //! counts as a later form only if it also shows that the broker wrote it.
 
-use crate::collections::SortedMap;
 use crate::rocketmq::format::message::{self, Transaction};
 use crate::rocketmq::format::topics;
 use crate::rocketmq::records::Record;
 use foldhash::quality::FixedState;
 use memchr::memmem::Finder;
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 use std::hash::{BuildHasher, Hash};
 use std::sync::LazyLock;
 
@@ -163,11 +163,11 @@ pub(crate) fn possible_original_topics<'r>(
 pub(crate) type StagedKey = (u64, u64, i64);
 
 /// The staged records for which no later form has been seen yet, each with a value.
-pub(crate) struct WaitingMessages<T>(SortedMap<StagedKey, (MessageForm, T)>);
+pub(crate) struct WaitingMessages<T>(BTreeMap<StagedKey, (MessageForm, T)>);
 
 impl<T> Default for WaitingMessages<T> {
     fn default() -> Self {
-        Self(SortedMap::new())
+        Self(BTreeMap::new())
     }
 }
 

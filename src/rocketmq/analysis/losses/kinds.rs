@@ -9,7 +9,6 @@
 use super::identity::{
     MessageForm, StagedKey, WaitingMessages, may_follow_staged_message, possible_original_topics,
 };
-use crate::collections::{Order, SortedMap};
 use crate::model::result::losses::{Loss, LossFate, LossKind};
 use crate::rocketmq::contents::running::MessageKeys;
 use crate::rocketmq::format::layout::QueueKey;
@@ -29,7 +28,7 @@ pub(crate) fn count_intact_user_messages(
 ) -> Result<u64, ReadError> {
     let mut count = 0u64;
     let mut add = |loss: Loss| count = count.saturating_add(loss.is_user_message().into());
-    let mut classifier = LossClassifier::new(BTreeMap::new(), SortedMap::new(), &mut add);
+    let mut classifier = LossClassifier::new(BTreeMap::new(), BTreeMap::new(), &mut add);
     records::scan_log_from(store, file_start, RecordDetail::Fields, &mut |item| {
         if let ScanItem::Record(record) = item
             && record.offset >= from
@@ -115,7 +114,7 @@ pub(super) struct LossClassifier<'v> {
     /// Lost delayed, timer and half messages that are not classified yet.
     staged: WaitingMessages<UserLoss>,
     /// The lost half messages, by the queue offset that they have stored.
-    half_messages: SortedMap<i64, StagedKey>,
+    half_messages: BTreeMap<i64, StagedKey>,
     /// The queue offsets of the half messages that op records mark as committed or rolled back. Op
     /// records before the first damage are not read.
     decided: BTreeSet<i64>,
@@ -124,7 +123,7 @@ pub(super) struct LossClassifier<'v> {
     /// For each queue of the schedule topic, the offset up to which the broker has delivered it.
     delivered: BTreeMap<i32, i64>,
     /// The keys of the destroyed copies of timed messages, by log offset. The originals have them.
-    destroyed_keys: SortedMap<i64, MessageKeys>,
+    destroyed_keys: BTreeMap<i64, MessageKeys>,
     /// True if a half message is lost that nobody needs any more, and so was not reported.
     pub has_spent_half: bool,
     visit: &'v mut dyn FnMut(Loss),
@@ -135,12 +134,12 @@ impl<'v> LossClassifier<'v> {
     /// by queue id.
     pub fn new(
         delivered: BTreeMap<i32, i64>,
-        destroyed_keys: SortedMap<i64, MessageKeys>,
+        destroyed_keys: BTreeMap<i64, MessageKeys>,
         visit: &'v mut dyn FnMut(Loss),
     ) -> Self {
         Self {
             staged: WaitingMessages::default(),
-            half_messages: SortedMap::new(),
+            half_messages: BTreeMap::new(),
             decided: BTreeSet::new(),
             listed: MessageIds::default(),
             delivered,
@@ -270,7 +269,7 @@ impl<'v> LossClassifier<'v> {
         mut destroyed_copy: impl FnMut(&Loss, &str) -> Result<Option<i64>, ReadError>,
     ) -> Result<(), ReadError> {
         let mut pending: Vec<_> = std::mem::take(&mut self.staged).into_values().collect();
-        pending.order_by_key(|pending| pending.loss.physical_offset);
+        pending.sort_by_key(|pending| pending.loss.physical_offset);
         for lost in pending {
             if let Some(topic) = &lost.undelivered_to
                 && let Some(copy) = destroyed_copy(&lost.loss, topic)?

@@ -4,11 +4,11 @@
 use super::corrupt_ranges::CorruptRanges;
 use super::generations::Generations;
 use super::open_input_queues;
-use crate::collections::SortedSet;
 use crate::model::Location;
 use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::records::{self, Record, RecordDetail, ScanItem};
 use crate::store::{ReadError, Store};
+use std::collections::BTreeSet;
 
 /// An intact record whose stored queue or queue offset contradicts the queue entries or the
 /// neighbouring records. Rebuilding the queues would use the wrong value.
@@ -72,7 +72,7 @@ fn names_other_slot(record: &Record<'_>, queue: &QueueKey, queue_offset: i64) ->
 
 /// Removes the records that are next to another of `records` in their queue.
 fn without_queue_neighbours(mut records: Vec<MisplacedRecord>) -> Vec<MisplacedRecord> {
-    let slots: SortedSet<(QueueKey, i64)> = records
+    let slots: BTreeSet<(QueueKey, i64)> = records
         .iter()
         .map(|record| (record.queue.clone(), record.queue_offset))
         .collect();

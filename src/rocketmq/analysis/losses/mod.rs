@@ -35,7 +35,6 @@ pub(crate) use kinds::count_intact_user_messages;
 pub use misplaced_records::{MisplacedRecord, misplaced};
 
 use crate::broker::RecoveryResult;
-use crate::collections::{Order, SortedMap};
 use crate::decode::num::{long_of, pos_of, u64_of};
 use crate::model::edit::{self, Edit};
 use crate::model::result::losses::{Loss, LossEvidence, LossFate, Slot};
@@ -63,7 +62,7 @@ use generations::Generations;
 use kinds::LossClassifier;
 use queues::{ConsecutiveMessages, QueueBeforeAndAfterRecovery, RecordQueueResolver};
 use recovered_log::RecoveredLog;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use truncated_copies::TruncatedCopies;
 
@@ -87,7 +86,7 @@ pub(crate) struct QueueDefects {
     pub unverified: Vec<UnverifiedEntries>,
     /// The number of entries of each queue that point to a filler record, which a repair wrote in
     /// place of a destroyed message.
-    pub fillers: SortedMap<QueueKey, usize>,
+    pub fillers: BTreeMap<QueueKey, usize>,
     /// True if the queue of half messages lacks one whose loss is not reported.
     pub lacks_spent_half: bool,
     /// The messages whose queue offset changes during recovery.
@@ -204,7 +203,7 @@ pub(crate) fn scan_losses(
         defects: QueueDefects::default(),
         classifier: LossClassifier::new(
             config::read_delay_queue_offsets(normalized, settings.release)?,
-            memory.map_or_else(SortedMap::new, |memory| memory.destroyed_deliveries.clone()),
+            memory.map_or_else(BTreeMap::new, |memory| memory.destroyed_deliveries.clone()),
             &mut report_loss,
         ),
     };
@@ -291,7 +290,7 @@ fn compared_log_range(
     input: &Store,
     original: &Store,
     recovered: &Store,
-    written: &SortedMap<&StorePath, u64>,
+    written: &BTreeMap<&StorePath, u64>,
 ) -> ComparedLogRange {
     let start = records::log_start(original);
     let recovered_files = records::commit_log_files(recovered);
@@ -310,7 +309,7 @@ fn compared_log_range(
 
 /// Returns the write position of each file when the broker is ready. Files that the broker does not
 /// use are left out.
-pub(crate) fn write_position_by_file(outcome: &Outcome) -> SortedMap<&StorePath, u64> {
+pub(crate) fn write_position_by_file(outcome: &Outcome) -> BTreeMap<&StorePath, u64> {
     let present = outcome.files.iter().filter(|file| file.after.is_some());
     let written = present.filter_map(|file| Some((&file.path, file.written?)));
     written.collect()
@@ -343,7 +342,7 @@ fn open_input_queues(
 fn open_queues_before_and_after<'s>(
     input: &'s Store,
     recovered: &'s Store,
-    write_positions: &SortedMap<&StorePath, u64>,
+    write_positions: &BTreeMap<&StorePath, u64>,
     log_end: i64,
 ) -> Result<RecordQueueResolver<'s>, ReadError> {
     let recovered_files = queue_files(recovered);
@@ -369,7 +368,7 @@ pub(crate) fn queue_files(store: &Store) -> Vec<(StorePath, QueueKey, i64)> {
         _ => None,
     });
     let mut files: Vec<_> = files.collect();
-    files.order_by_key(|(_, _, start)| *start);
+    files.sort_by_key(|(_, _, start)| *start);
     files
 }
 

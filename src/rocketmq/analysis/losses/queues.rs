@@ -7,7 +7,6 @@
 
 use super::corrupt_ranges::CorruptRanges;
 use super::entry_index::QueueEntryLookup;
-use crate::collections::Order;
 use crate::rocketmq::format::layout::QueueKey;
 use crate::rocketmq::format::message;
 use crate::rocketmq::records::{MIN_RECORD_SIZE, Record, is_queue_id};
@@ -510,7 +509,7 @@ impl QueueBeforeAndAfterRecovery<'_> {
     /// Returns the numbers of the recovered queue entries that are not yet known to point to a
     /// valid message of the right size.
     pub fn unverified_entries(&mut self) -> Vec<Range<i64>> {
-        self.verified.order_by_key(|run| run.start);
+        self.verified.sort_by_key(|run| run.start);
         let mut others = Vec::new();
         for numbers in self.recovered.ascending_entry_ranges() {
             let mut next = numbers.start;

@@ -9,7 +9,6 @@
 mod unmatched;
 
 use super::{CheckContext, LogMessage};
-use crate::collections::Order;
 use crate::decode::num::{java_div, long_len, long_of, pos_of, usize_of};
 use crate::decode::{Cursor, java};
 use crate::facts;
@@ -157,7 +156,7 @@ impl<'s> QueueChecker<'s> {
             }
         }
         for queue in &mut checker.queues {
-            queue.files.order_by_key(|file| file.start);
+            queue.files.sort_by_key(|file| file.start);
             queue.check_sizes_and_gaps(context, findings);
             if let Some(message_end) = queue.last_message_end(log_range.end)? {
                 checker.queued_log_end = checker.queued_log_end.max(message_end);

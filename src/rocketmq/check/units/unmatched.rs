@@ -1,7 +1,6 @@
 //! Classifies the queue entries that matched no message.
 
 use super::CheckedQueue;
-use crate::collections::Order;
 use crate::decode::Cursor;
 use crate::decode::num::{java_div, long_of, pos_of};
 use crate::facts;
@@ -67,7 +66,7 @@ impl CheckedQueue<'_> {
         findings: &mut FindingCollector,
     ) -> Result<(), ReadError> {
         // `matched_range_end` uses a binary search.
-        self.matched.order_by_key(|range| (range.start, range.end));
+        self.matched.sort_by_key(|range| (range.start, range.end));
         // Copy the file extents, because reading an entry borrows the queue mutably.
         let extents: Vec<(i64, u64)> = self
             .files

@@ -7,7 +7,6 @@
 use super::unit_summary::{
     QueueEntrySummary, QueueFileScanner, QueueSummaryPrefetcher, SummarizedQueueFile,
 };
-use crate::collections::{Order, SortedMap};
 use crate::decode::num::{java_div, long_of, pos_of};
 use crate::decode::{Cursor, java};
 use crate::facts;
@@ -194,7 +193,7 @@ pub(crate) struct ConsumeQueues {
     last_topic: Cell<usize>,
     /// The broker's `consumeQueueTable`, sorted by topic and queue id as in the state dumps of real
     /// brokers.
-    sorted: SortedMap<QueueKey, usize>,
+    sorted: BTreeMap<QueueKey, usize>,
     /// The broker's `topicQueueTable`: the next queue offset of each `topic-id`.
     pub next_offsets: BTreeMap<String, i64>,
     /// True once the broker has given up writing an entry. It then writes no more entries
@@ -233,7 +232,7 @@ impl ConsumeQueues {
             (java::hash(&topic.name), first, &topic.queues)
         });
         let mut topics: Vec<_> = topics.collect();
-        topics.order_by_key(|(_, first, _)| *first);
+        topics.sort_by_key(|(_, first, _)| *first);
         java::hash_map_order(TOPIC_TABLE_BINS, topics, |(hash, _, _)| *hash)
             .into_iter()
             .flat_map(|(_, _, ids)| {
@@ -241,7 +240,7 @@ impl ConsumeQueues {
                     .iter()
                     .map(|(id, queue_index)| (*id, *queue_index))
                     .collect();
-                ids.order_by_key(|(_, queue_index)| *queue_index);
+                ids.sort_by_key(|(_, queue_index)| *queue_index);
                 java::hash_map_order(QUEUE_TABLE_BINS, ids, |(id, _)| *id)
             })
             .map(|(_, queue_index)| queue_index)

@@ -10,7 +10,6 @@
 
 use super::queue_bounds::{QueueBounds, TruncationResult};
 use super::rocksdb_queues::{self, read_original_queue_entry, read_queue_bounds};
-use crate::collections::{Order, SortedMap};
 use crate::facts;
 use crate::model::{Fact, Finding, Location, Scope, Severity};
 use crate::rocketmq::format::layout::QueueKey;
@@ -22,6 +21,7 @@ use crate::rocketmq::startup::record::dispatch_request::DispatchRequest;
 use crate::rocketmq::startup::{StartupContext, StartupResult};
 use crate::rocksdb::{Database, DatabaseError};
 use crate::store::StorePath;
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// The state of the RocksDB copy of the consume queues.
@@ -29,7 +29,7 @@ pub(crate) struct RocksDbQueueCopy {
     database: Database,
     /// The end offset of the last message written to the copy, or 0 if there is none.
     pub max_phy_offset: i64,
-    pub queues: SortedMap<QueueKey, CopiedQueue>,
+    pub queues: BTreeMap<QueueKey, CopiedQueue>,
     /// `extraSearchCommitLogFilesForRecovery`: by how many more files the start of the log scan may
     /// move back, so that the RocksDB copy of the queues catches up.
     extra_files_left: i32,
@@ -71,7 +71,7 @@ impl CopiedQueue {
     pub fn count_missing(&self, wanted: Range<i64>) -> i64 {
         let mut runs = self.offset_ranges.clone();
         runs.push(wanted.end..wanted.end);
-        runs.order_by_key(|run| run.start);
+        runs.sort_by_key(|run| run.start);
         let (mut lacking, mut at) = (0i64, wanted.start);
         for run in runs {
             let gap = run.start.min(wanted.end).saturating_sub(at);

@@ -14,7 +14,6 @@
 //! entries in the format of consume queue files. They are not part of the store.
 
 use super::queue_bounds::{QueueBounds, TruncationResult};
-use crate::collections::SortedMap;
 use crate::decode::Cursor;
 use crate::decode::num::{java_div, java_int, long_of, pos_of, u64_of, usize_of};
 use crate::facts;
@@ -45,10 +44,10 @@ pub(crate) struct RocksDbQueues {
     /// `getMaxPhyOffsetInConsumeQueue`: the end offset of the last dispatched message.
     pub max_phy_offset: i64,
     /// The first and last entry of each queue, keyed by queue index.
-    bounds: SortedMap<usize, QueueBounds>,
+    bounds: BTreeMap<usize, QueueBounds>,
     /// Views that present the RocksDB entries as consume queue files, keyed by queue index and
     /// start offset.
-    virtual_files: SortedMap<(usize, i64), FileNo>,
+    virtual_files: BTreeMap<(usize, i64), FileNo>,
 }
 
 /// Presents a range of a RocksDB queue as a consume queue file, with zeros for missing entries.
@@ -123,8 +122,8 @@ impl StartupContext<'_> {
         let mut rocksdb = RocksDbQueues {
             database: Rc::new(self.open_queue_database()?),
             max_phy_offset: 0,
-            bounds: SortedMap::new(),
-            virtual_files: SortedMap::new(),
+            bounds: BTreeMap::new(),
+            virtual_files: BTreeMap::new(),
         };
         if self.is_rule_enabled(&rules::ROCKSDB_QUEUES) {
             let (max_phy_offset, all_bounds) = read_queue_bounds(&rocksdb.database)?;
@@ -534,8 +533,8 @@ impl StartupContext<'_> {
 /// Reads the end offset of the last dispatched message and the bounds of every queue.
 pub(super) fn read_queue_bounds(
     database: &Database,
-) -> Result<(i64, SortedMap<QueueKey, QueueBounds>), ReadError> {
-    let (mut end, mut queues) = (0, SortedMap::<_, QueueBounds>::new());
+) -> Result<(i64, BTreeMap<QueueKey, QueueBounds>), ReadError> {
+    let (mut end, mut queues) = (0, BTreeMap::<_, QueueBounds>::new());
     let offsets = database.family(format::OFFSETS);
     let entries = offsets
         .map(|family| family.from(&[]))
@@ -575,7 +574,7 @@ pub(super) fn verify_max_offset_readable(database: Database) -> Result<Database,
 pub(super) fn damaged_sst_file_finding(
     store: &Store,
     database: &Database,
-    queues: &SortedMap<QueueKey, QueueBounds>,
+    queues: &BTreeMap<QueueKey, QueueBounds>,
 ) -> StartupResult<Option<Finding>> {
     let last_units = queues.iter().filter_map(|(queue, bounds)| {
         Some((format::UNITS, format::unit_key(queue, bounds.max?.cq)))
@@ -805,8 +804,8 @@ mod tests {
         context.rocksdb = Some(RocksDbQueues {
             database: Rc::default(),
             max_phy_offset: 0,
-            bounds: SortedMap::new(),
-            virtual_files: SortedMap::new(),
+            bounds: BTreeMap::new(),
+            virtual_files: BTreeMap::new(),
         });
         let queue_index = context.find_or_create_queue("orders", 0);
         assert!(context.attach_virtual_files(queue_index, 0, 1).is_ok());

@@ -2,7 +2,6 @@
 
 use super::retention::Expiry;
 use super::{Subject, Track, TrackOptions, Tracks, axis, problems, readout};
-use crate::collections::Order;
 use crate::contents::log_records::{LogRecord, LogSlice, LogWindow, WindowRequest};
 use crate::decode::num::long_len;
 use crate::facts;
@@ -270,7 +269,7 @@ impl<'c> Canvas<'c> {
         };
         let regular = self.tracks.request.ticks.iter().copied().filter(is_free);
         let mut ticks: Vec<_> = regular.chain(sampled.clone()).collect();
-        ticks.order();
+        ticks.sort();
         ticks
     }
 
@@ -295,7 +294,7 @@ impl<'c> Canvas<'c> {
         let texts = (elements.flat_map(Element::descendants)).filter_map(Element::text_box);
         let crossed = texts.filter(|(xs, y)| xs.contains(&x) && *y > top);
         let mut baselines = Vec::from_iter(crossed.map(|(_, y)| y));
-        baselines.order_by(f64::total_cmp);
+        baselines.sort_by(f64::total_cmp);
         let gap = |y: &f64| format!("V{:.1}M{x:.1} {:.1}", y - 11.0, y + 3.0);
         let gaps: String = baselines.iter().map(gap).collect();
         format!("M{x:.1} {top}{gaps}V{}", self.y)
@@ -345,7 +344,7 @@ impl<'c> Canvas<'c> {
                 .push(path("file-edge", inner.map(edge).collect::<String>()));
             // The labels are drawn over the edges.
             log.children
-                .order_by_key(|child| matches!(child.tag, "text" | "g"));
+                .sort_by_key(|child| matches!(child.tag, "text" | "g"));
         }
         let mut records = self
             .resolved()
@@ -402,7 +401,7 @@ impl<'c> Canvas<'c> {
                 ));
             }
         }
-        names.order();
+        names.sort();
         self.draw_names(names);
     }
 

@@ -3,7 +3,6 @@
 use super::canvas::{Canvas, LINE};
 use super::queues::ROW_HEIGHT;
 use super::{Subject, partition_list, problems};
-use crate::collections::SortedMap;
 use crate::facts;
 use crate::language::keys;
 use crate::model::Fact;
@@ -12,6 +11,7 @@ use crate::view_model::diagram::log_row::{LabelledRange, PaintedRange, RowGeomet
 use crate::view_model::diagram::paint::Paint;
 use crate::view_model::diagram::partition_log::{PartitionLog, Segment};
 use crate::view_model::diagram::svg::{Element, group, path, shorten_to_width, text, text_width};
+use std::collections::BTreeMap;
 
 /// Draws the tracks, and returns the partition's end offset once recovery has loaded it.
 pub(super) fn draw(canvas: &mut Canvas<'_>) -> Option<i64> {
@@ -133,7 +133,7 @@ fn index_ranges(
 ) -> Vec<LabelledRange> {
     let input = &canvas.input;
     let (first, last) = log.fate.and_then(|fate| fate.steps).unwrap_or((0, 0));
-    let mut rebuilt = SortedMap::new();
+    let mut rebuilt = BTreeMap::new();
     for step in input.outcome.trace.between(first.saturating_sub(1), last) {
         if let Some(place) = step
             .place

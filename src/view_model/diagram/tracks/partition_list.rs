@@ -4,7 +4,6 @@ use super::canvas::{Canvas, LINE, bars};
 use super::queues::{PIN_CLEARANCE, ROW_GAP, ROW_HEIGHT, row_capacity};
 use super::retention::{self, Expiry};
 use super::{TrackOptions, close_up, problems};
-use crate::collections::Order;
 use crate::decode::num::long_len;
 use crate::facts;
 use crate::language::keys;
@@ -85,7 +84,7 @@ fn faulty_first(canvas: &Canvas<'_>) -> [Vec<TopicOrPartition>; 2] {
     };
     let (faulty, internal): (Vec<_>, _) = data.internal.iter().cloned().partition(is_faulty);
     let mut user: Vec<_> = data.user.iter().cloned().chain(faulty).collect();
-    user.order_by_cached_key(|member| (!is_faulty(member), member.lost == 0));
+    user.sort_by_cached_key(|member| (!is_faulty(member), member.lost == 0));
     [user, internal]
 }
 
@@ -168,7 +167,7 @@ fn draw_collapsed_partitions(
         }
     }
     // As in each partition, the part that recovery does not read comes first.
-    totals.order_by_key(|(paint, _)| *paint != Paint::Skipped);
+    totals.sort_by_key(|(paint, _)| *paint != Paint::Skipped);
     let all = totals
         .iter()
         .map(|(_, total)| *total)

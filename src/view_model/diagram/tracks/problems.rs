@@ -3,7 +3,6 @@
 
 use super::axis;
 use super::canvas::Canvas;
-use crate::collections::Order;
 use crate::facts;
 use crate::language::keys;
 use crate::view_model::Tone;
@@ -40,7 +39,7 @@ fn on_log<'c>(canvas: &Canvas<'c>) -> Vec<(i64, &'c Pin)> {
         sites.filter_map(|(pin, site)| Some((site.offset_in(canvas.options.log)?, pin))),
     );
     pins.retain(|(offset, _)| canvas.tracks.scale.contains(*offset));
-    pins.order_by_key(|(offset, pin)| (*offset, pin.number));
+    pins.sort_by_key(|(offset, pin)| (*offset, pin.number));
     pins
 }
 
@@ -143,7 +142,7 @@ pub(super) fn draw_on_row(
         }
         Some((x_of(site)?.max(row.left + RADIUS), pin))
     }));
-    pins.order_by(|(left, _), (right, _)| left.total_cmp(right));
+    pins.sort_by(|(left, _), (right, _)| left.total_cmp(right));
     let y = row.band.y.midpoint(row.band.bottom());
     for (_, x, pin) in spread(pins.into_iter(), row.right() + RADIUS) {
         canvas.place_pin(pin, (x, y));

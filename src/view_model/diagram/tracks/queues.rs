@@ -2,7 +2,6 @@
 
 use super::canvas::{Canvas, LINE, bars};
 use super::{Subject, Track, TrackOptions, checkpoint, close_up, problems, search};
-use crate::collections::SortedMap;
 use crate::decode::num::{long_len, pos_of, usize_of};
 use crate::facts;
 use crate::language::{keys, numbers};
@@ -19,6 +18,7 @@ use crate::view_model::diagram::svg::{
 };
 use crate::view_model::layout::log_bars::{PROCESS_OFFSET, process_offset};
 use crate::view_model::results::consumer_offsets::{ResumePoints, resume_points};
+use std::collections::BTreeMap;
 
 pub(super) const ROW_GAP: f64 = 11.0;
 pub(super) const ROW_HEIGHT: f64 = 18.0;
@@ -309,7 +309,7 @@ fn resume_markers(
     readers: &ResumePoints,
 ) -> Vec<Element> {
     let input = &canvas.input;
-    let mut by_pixel: SortedMap<i64, Vec<&str>> = SortedMap::new();
+    let mut by_pixel: BTreeMap<i64, Vec<&str>> = BTreeMap::new();
     let lanes = row.members.iter().flat_map(|member| &member.lanes);
     let points = lanes.filter_map(|lane| readers.get(&input.last.lanes.get(*lane)?.lane.name));
     for (offset, groups) in points

@@ -1,7 +1,6 @@
 //! The fate of a message in each row, as a fill and in words, and the table of a selection.
 
 use super::{Subject, Track, Tracks};
-use crate::collections::Order;
 use crate::contents::log_records::{LogRecord, LogSlice, LogWindow, MessageIdentity, TopicTotals};
 use crate::contents::loss_map::LossClass;
 use crate::decode::num::long_of;
@@ -271,7 +270,7 @@ pub fn filter_text(slice: &LogSlice) -> String {
 /// Returns the messages of a selection by topic: the user's topics first, and then by losses.
 pub fn selection_table(input: &DiagramInput<'_>, topics: &[TopicTotals]) -> DiagramTable {
     let mut topics: Vec<_> = topics.iter().collect();
-    topics.order_by_cached_key(|totals| {
+    topics.sort_by_cached_key(|totals| {
         (
             is_internal_topic(&totals.topic),
             Reverse((totals.lost, totals.intact)),
