@@ -13,11 +13,11 @@ const PREBUILT_VARIABLE: &str = "STORESCOPE_PAGE";
 const SOURCES: [&str; 7] = [
     "Cargo.toml",
     "build/site/essays",
+    "crates",
     "index.html",
     "lessons",
     "src",
     "static",
-    "docs/releases",
 ];
 
 /// Writes the single-file page into `out`, where `src/bin/storescope/commands/capsule.rs` includes

@@ -1,7 +1,6 @@
 //! The steps of `build.rs` that the packager runs too.
 
 pub mod site;
-pub mod texts;
 pub mod version;
 
 use xtask::{Result, modules};

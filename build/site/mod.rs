@@ -10,10 +10,11 @@ mod lessons;
 pub mod sample_file;
 mod standalone;
 
-use crate::{Result, modules::Profile, texts};
+use crate::{Result, modules::Profile};
 use flate2::Compression;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
+use storescope_texts::Sentences;
 
 /// Replaces the folder `site` with the complete site, given the compiled `modules`.
 pub fn assemble(root: &Path, modules: &[PathBuf], site: &Path, profile: Profile) -> Result<()> {
@@ -28,11 +29,11 @@ pub fn assemble(root: &Path, modules: &[PathBuf], site: &Path, profile: Profile)
 /// Adds the texts, the essays, the lessons and the single-file page to a site that has all its
 /// other files.
 pub fn write_generated(root: &Path, site: &Path, profile: Profile) -> Result<()> {
-    let texts = texts::read(root)?;
+    let texts = storescope_texts::tables(&storescope_texts::read()?);
     essays::write(root, site, &texts)?;
     for (language, sentences) in [("en", texts.more_english), ("zh", texts.chinese)] {
         // Only the readers of the essays download them.
-        let (essays, others): (texts::Sentences, texts::Sentences) =
+        let (essays, others): (Sentences, Sentences) =
             (sentences.into_iter()).partition(|(key, _)| key.starts_with("essay."));
         for (prefix, sentences) in [("", others), ("essays-", essays)] {
             let file = site.join(format!("{prefix}{language}.json"));

@@ -4,10 +4,10 @@ use crate::support::incidents::{action, incident, json, local_plans, problems, s
 use crate::support::scratch::{Scratch, json_lines, stdout};
 use serde_json::{Value, json};
 use std::fs;
-use storescope::Analysis;
-use storescope::broker::RecoveryOptions;
-use storescope::store::{DiskUsage, disk};
 use storescope::types::AdvisedAction;
+use storescope_bytes::store::{DiskUsage, disk};
+use storescope_engine::Analysis;
+use storescope_model::broker::RecoveryOptions;
 
 const AT: &str = "--at 2026-12-29T01:00Z";
 

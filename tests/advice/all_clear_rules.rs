@@ -5,11 +5,12 @@ use crate::support::scratch::cases;
 use rayon::prelude::*;
 use std::fs;
 use std::rc::Rc;
-use storescope::Analysis;
-use storescope::broker::RecoveryOptions;
-use storescope::model::edit::{self, Edit};
-use storescope::store::{Store, StorePath, disk, find::end_of_data};
 use storescope::types::{Advice, AdvisedAction};
+use storescope_bytes::store::find::end_of_data;
+use storescope_bytes::store::{Store, StorePath, disk};
+use storescope_engine::Analysis;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::edit::{self, Edit};
 
 /// 2026-12-25T23:30Z, before retention applies to any of the stores.
 const STARTUP_TIME_MS: i64 = 1_798_241_400_000;

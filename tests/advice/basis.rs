@@ -6,11 +6,11 @@ use crate::support::scratch::{Scratch, stdout};
 use serde_json::{Value, json};
 use std::fs;
 use std::process::Command;
-use storescope::broker::RecoveryOptions;
-use storescope::model::result::advice::{Advice, AdvisedAction};
-use storescope::planner::assessment::AssessmentScope;
-use storescope::store::{DiskUsage, disk};
-use storescope::{Analysis, input};
+use storescope_bytes::store::{DiskUsage, disk};
+use storescope_engine::planner::assessment::AssessmentScope;
+use storescope_engine::{Analysis, input};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::result::advice::{Advice, AdvisedAction};
 
 /// Unpacks an incident, and selects one of its folders as the store.
 fn folder_of(name: &str, folder: &str, options: &str) -> Scratch {

@@ -5,7 +5,7 @@ use crate::support::scratch::stdout;
 use crate::support::steps::{commands, screen};
 use std::fs;
 use std::process::Command;
-use storescope::language::escape::{is_control_or_bidi, shell_word};
+use storescope_language::escape::{is_control_or_bidi, shell_word};
 
 #[test]
 fn each_group_gets_one_command_for_all_its_partitions() {

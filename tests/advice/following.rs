@@ -15,11 +15,11 @@ use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::os::unix::fs::FileExt;
 use std::path::PathBuf;
-use storescope::Analysis;
-use storescope::advice::Status;
-use storescope::broker::RecoveryOptions;
-use storescope::input::read_conf_with_broker;
-use storescope::store::StorePath;
+use storescope_advice::Status;
+use storescope_bytes::store::StorePath;
+use storescope_engine::Analysis;
+use storescope_engine::input::read_conf_with_broker;
+use storescope_model::broker::RecoveryOptions;
 
 const SEEDS: u64 = 24;
 

@@ -13,14 +13,14 @@ use fixtures::sampling::{is_complete, sample, step};
 use rayon::prelude::*;
 use serde_json::Value;
 use std::fs;
-use storescope::broker::RecoveryOptions;
-use storescope::broker::salvage::ExportSelection;
-use storescope::model::edit::{self, Edit};
-use storescope::model::result::advice::AdvisedAction;
-use storescope::model::result::losses::Loss;
-use storescope::model::result::plan::Plan;
-use storescope::planner::assessment::AssessmentScope;
-use storescope::{Analysis, input};
+use storescope_engine::planner::assessment::AssessmentScope;
+use storescope_engine::{Analysis, input};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::broker::salvage::ExportSelection;
+use storescope_model::edit::{self, Edit};
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::losses::Loss;
+use storescope_model::result::plan::Plan;
 
 /// 2026-12-26T13:45Z, shortly after the newest store was written.
 const STARTUP_TIME_MS: i64 = 1_798_292_700_000;

@@ -12,13 +12,13 @@ use rayon::prelude::*;
 use std::fs;
 use std::ops::Range;
 use std::rc::Rc;
-use storescope::broker::RecoveryOptions;
-use storescope::kafka::format::record::Record;
-use storescope::kafka::writing::batch::{BatchHeaderFields, encode_batch};
-use storescope::model::result::advice::AdvisedAction;
-use storescope::planner::assessment::AssessmentScope;
-use storescope::store::{Store, StorePath};
-use storescope::{Analysis, input};
+use storescope_bytes::store::{Store, StorePath};
+use storescope_engine::planner::assessment::AssessmentScope;
+use storescope_engine::{Analysis, input};
+use storescope_kafka::format::record::Record;
+use storescope_kafka::writing::batch::{BatchHeaderFields, encode_batch};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::result::advice::AdvisedAction;
 
 /// Segment lengths in batches. The last exceeds the advisor's `MAX_TAIL_BATCHES` of 20,000.
 const SEGMENT_LENGTHS: [i64; 3] = [60, 6000, 30_000];

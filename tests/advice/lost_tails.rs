@@ -7,7 +7,7 @@ use crate::support::scratch::Scratch;
 use crate::support::steps::{assert_says, run_printed_repair, screen};
 use std::fs;
 use std::path::Path;
-use storescope::rocketmq::format::fastjson;
+use storescope_rocketmq::format::fastjson;
 use walkdir::WalkDir;
 
 /// Counts the entries in the queue files that point at or after `log_end`.

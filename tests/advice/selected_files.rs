@@ -5,9 +5,9 @@ use crate::support::incidents::{action, json, operation, zero_middle_page};
 use crate::support::scratch::{Scratch, list, stdout};
 use crate::support::steps::{commands, screen};
 use std::fs;
-use storescope::Analysis;
-use storescope::broker::RecoveryOptions;
-use storescope::store::StorePath;
+use storescope_bytes::store::StorePath;
+use storescope_engine::Analysis;
+use storescope_model::broker::RecoveryOptions;
 
 #[test]
 fn the_headline_asks_for_config_if_the_topic_may_have_been_deleted() {

@@ -4,9 +4,9 @@ use crate::support::recorded::{all_cases, open};
 use crate::support::{assert_none, parallel_map};
 use fixtures::sampling::sample;
 use serde_json::{Value, json};
-use storescope::Analysis;
-use storescope::advice::AcceptedLosses;
-use storescope::broker::RecoveryOptions;
+use storescope_advice::AcceptedLosses;
+use storescope_engine::Analysis;
+use storescope_model::broker::RecoveryOptions;
 
 fn remove_facts(value: &mut Value) {
     match value {

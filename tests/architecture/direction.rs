@@ -110,7 +110,7 @@ fn module_tables() -> Vec<ModuleTable> {
     ORDERED_FOLDERS.into_iter().map(read_table).collect()
 }
 
-/// Converts a file's path to its module path: `src/kafka/format/batch.rs` becomes
+/// Converts a file's path to its module path: `crates/kafka/src/format/batch.rs` becomes
 /// `["kafka", "format", "batch"]`.
 fn module_path(name: &str) -> Vec<String> {
     let name = name.trim_start_matches("src/").trim_end_matches(".rs");
@@ -262,45 +262,53 @@ fn an_import_against_the_order_is_found_between_any_two_neighbours() {
 #[test]
 fn a_broker_is_named_only_by_the_list_of_brokers() {
     let brokers = [
-        "src/rocketmq/",
-        "src/kafka/",
+        "crates/rocketmq/src/",
+        "crates/kafka/src/",
         "src/compat/",
-        "src/input/mod.rs",
-        "src/input/scanners.rs",
+        "crates/engine/src/input/mod.rs",
+        "crates/engine/src/input/scanners.rs",
     ];
     assert_absent(&["src"], &brokers, &["rocketmq::", "kafka::"]);
     let tables = [
-        "src/rocketmq/",
-        "src/kafka/",
+        "crates/rocketmq/src/",
+        "crates/kafka/src/",
         "src/compat/",
-        "src/model/ids",
+        "crates/model/src/ids",
     ];
     assert_absent(&["src"], &tables, &["rule_ids"]);
-    assert_absent(&["src/rocketmq"], &[], &["kafka"]);
-    assert_absent(&["src/kafka"], &[], &["rocketmq"]);
+    assert_absent(&["crates/rocketmq/src"], &[], &["kafka"]);
+    assert_absent(&["crates/kafka/src"], &[], &["rocketmq"]);
 }
 
 #[test]
 fn a_broker_knows_nothing_of_the_page_and_the_languages() {
     let shown = ["crate::view_model", "crate::language", "crate::report"];
-    assert_absent(&["src/rocketmq", "src/kafka"], &[], &shown);
+    assert_absent(&["crates/rocketmq/src", "crates/kafka/src"], &[], &shown);
 }
 
 #[test]
 fn the_advice_and_the_plans_are_decided_without_a_view() {
     let shown = ["view_model", "crate::language", "crate::report"];
-    assert_absent(&["src/advice", "src/planner", "src/lab"], &[], &shown);
+    assert_absent(
+        &[
+            "crates/advice/src",
+            "crates/engine/src/planner",
+            "crates/engine/src/lab",
+        ],
+        &[],
+        &shown,
+    );
 }
 
 #[test]
 fn the_command_line_opens_and_analyses_a_store_only_through_analysis() {
     let engines = [
-        "storescope::planner",
-        "storescope::lab",
-        "storescope::operations",
-        "storescope::cluster",
-        "storescope::kafka",
-        "storescope::rocketmq",
+        "storescope_engine::planner",
+        "storescope_engine::lab",
+        "storescope_engine::operations",
+        "storescope_engine::cluster",
+        "storescope_kafka",
+        "storescope_rocketmq",
         "Analysis::new",
         "disk::open(",
         "disk::open_directories",
@@ -320,7 +328,7 @@ fn the_command_line_opens_and_analyses_a_store_only_through_analysis() {
     assert_absent(
         &["src/bin/storescope"],
         &without_a_store,
-        &["storescope::input"],
+        &["storescope_engine::input"],
     );
 }
 
@@ -350,10 +358,14 @@ fn the_modules_of_the_command_line_form_no_import_circle() {
 fn only_one_module_of_the_library_opens_a_path() {
     assert_absent(
         &["src"],
-        &["src/store/disk", "src/bin/"],
+        &["crates/bytes/src/store/disk", "src/bin/"],
         &["std::fs", "File::open"],
     );
-    let with_paths = ["src/store/disk", "src/analysis/open.rs", "src/bin/"];
+    let with_paths = [
+        "crates/bytes/src/store/disk",
+        "crates/engine/src/analysis/open.rs",
+        "src/bin/",
+    ];
     assert_absent(&["src"], &with_paths, &["std::path"]);
     assert_absent(
         &["src"],

@@ -104,8 +104,9 @@ fn the_example_lesson_and_report_text_are_valid() {
         let text = read_to_string(root().join(page)).unwrap();
         docs::blocks(&text, "toml").remove(0)
     };
-    storescope::course::lesson::Lesson::read(&example("src/course/README.md")).unwrap();
-    let words: storescope::report::consequences::AuthorNotes =
+    storescope_view::course::lesson::Lesson::read(&example("crates/view/src/course/README.md"))
+        .unwrap();
+    let words: storescope_view::report::consequences::AuthorNotes =
         toml::from_str(&example("docs/page.md")).unwrap();
     assert_eq!(words.sections().count(), 4);
 }

@@ -3,7 +3,7 @@
 
 use super::direction::sources;
 use std::collections::BTreeSet;
-use storescope::language::Language;
+use storescope_language::Language;
 
 /// Code that is followed by the id of a finding or a repair, without white space.
 const BEFORE_AN_ID: &[&str] = &[
@@ -84,7 +84,7 @@ fn shared_code_names_no_finding_of_a_broker() {
             .map(|rest| rest.chars().take_while(is_in_name).collect())
             .collect()
     };
-    let [kafka, rocketmq] = ["src/kafka", "src/rocketmq"].map(|broker| {
+    let [kafka, rocketmq] = ["crates/kafka/src", "crates/rocketmq/src"].map(|broker| {
         let files = sources(broker).into_iter();
         files
             .flat_map(|(_, source)| names(&source))
@@ -92,7 +92,7 @@ fn shared_code_names_no_finding_of_a_broker() {
     });
     // Shared code reports these, and one broker refers to them.
     let shared = ["PARTIAL_PERHAPS", "RECOVERY_INTERRUPTED"];
-    let (_, table) = &sources("src/model/ids/findings.rs")[0];
+    let (_, table) = &sources("crates/model/src/ids/findings.rs")[0];
     let mut owned = &kafka ^ &rocketmq;
     owned.retain(|name| table.contains(&format!(" {name} = ")) && !shared.contains(&&**name));
     assert!(owned.contains("K_METADATA_CUT") && owned.contains("LOG_HOLE"));
@@ -108,7 +108,7 @@ fn shared_code_names_no_finding_of_a_broker() {
 
 #[test]
 fn every_step_of_a_fetch_has_a_text() {
-    let (_, source) = &sources("src/kafka/contents/look_up/steps.rs")[0];
+    let (_, source) = &sources("crates/kafka/src/contents/look_up/steps.rs")[0];
     let mut ids = literals_after(&["&str="], source);
     assert!(!ids.is_empty());
     ids.retain(|id| !has_text(&format!("fetch.{id}")));

@@ -1,7 +1,7 @@
 //! `Analysis::open` takes a path, as the crate's front page shows.
 
-use storescope::broker::RecoveryOptions;
-use storescope::{Analysis, OpenError};
+use storescope_engine::{Analysis, OpenError};
+use storescope_model::broker::RecoveryOptions;
 
 #[test]
 fn a_missing_path_is_named_in_the_error() {

@@ -1,10 +1,9 @@
 //! A version is marked as tested only if `cargo xtask matrix` recorded a run for it in
 //! `docs/releases`, without a difference that is not explained.
 
-use storescope::broker::BrokerModel;
-use storescope::model::versions::matrix::ReleaseTestResult;
-use storescope::model::versions::release::{Release, ReleaseRuleSet};
-use storescope::{kafka, rocketmq};
+use storescope_model::broker::BrokerModel;
+use storescope_model::versions::matrix::ReleaseTestResult;
+use storescope_model::versions::release::{Release, ReleaseRuleSet};
 
 /// The minimum number of cases for a tested version: 100 named and 100 random ones.
 const MIN_CASES: u32 = 200;
@@ -35,10 +34,12 @@ fn assert_tested_versions<K: ReleaseRuleSet>(broker: &dyn BrokerModel) {
 
 #[test]
 fn rocketmq_versions_are_marked_tested_only_if_the_real_broker_agreed() {
-    assert_tested_versions::<rocketmq::release::SupportedRelease>(&rocketmq::RocketMq);
+    assert_tested_versions::<storescope_rocketmq::release::SupportedRelease>(
+        &storescope_rocketmq::RocketMq,
+    );
 }
 
 #[test]
 fn kafka_versions_are_marked_tested_only_if_the_real_broker_agreed() {
-    assert_tested_versions::<kafka::release::SupportedRelease>(&kafka::Kafka);
+    assert_tested_versions::<storescope_kafka::release::SupportedRelease>(&storescope_kafka::Kafka);
 }

@@ -6,17 +6,17 @@ use crate::support::advice::bare_evidence;
 use crate::support::advice::outcome_lines;
 use crate::support::{case, recovery_options, store_of};
 use std::rc::Rc;
-use storescope::broker::{BrowseContext, RecoveryOptions};
-use storescope::contents::filter::{Filter, TextPattern};
-use storescope::contents::rows::{MessageRow, RecoveredLogState, RowFate, ScanPosition};
-use storescope::input::BrokerList;
-use storescope::kafka::Kafka;
-use storescope::language::{Language, fetched};
-use storescope::report::consequences::AuthorNotes;
-use storescope::report::{Format, ReportOptions, report};
-use storescope::rocketmq::RocketMq;
-use storescope::store::{Store, StorePath};
-use storescope::view_model::common::steps;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_engine::input::BrokerList;
+use storescope_kafka::Kafka;
+use storescope_language::{Language, fetched};
+use storescope_model::broker::{BrowseContext, RecoveryOptions};
+use storescope_model::contents::filter::{Filter, TextPattern};
+use storescope_model::contents::rows::{MessageRow, RecoveredLogState, RowFate, ScanPosition};
+use storescope_rocketmq::RocketMq;
+use storescope_view::common::steps;
+use storescope_view::report::consequences::AuthorNotes;
+use storescope_view::report::{Format, ReportOptions, report};
 
 const BROKERS: BrokerList = BrokerList(&[&Toy, &Kafka, &RocketMq]);
 

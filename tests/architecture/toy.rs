@@ -2,19 +2,22 @@
 //! the sum of a text's bytes, then the text. The file `stopped` marks a clean shutdown. Without it,
 //! recovery truncates the log at the first invalid record.
 
-use storescope::broker::{BadRequest, BrowseContext, RecoveryOptions, RecoveryResult};
-use storescope::broker::{FaultSimulator, RepairProposer, StartupSimulator};
-use storescope::broker::{StoreAnalyzer, StoreBrowser, StoreDetector};
-use storescope::contents::filter::Filter;
-use storescope::contents::rows::{LogScanProgress, Message, MessageRow, RowContent, ScanPosition};
-use storescope::model::replay::map::{MapFile, StoreMap};
-use storescope::model::replay::trace::TraceRecorder;
-use storescope::model::result::check_report::{CheckReport, CheckTotals};
-use storescope::model::result::outcome::{Amount, BrokerInfo, BrokerUsed, LogEntryKind};
-use storescope::model::result::outcome::{Outcome, Stage, StageName};
-use storescope::model::{Change, Finding, Location, Progress, Severity};
-use storescope::store::{ReadError, Store, StorePath, overlay::Overlay};
-use storescope::{facts, rules};
+use storescope_bytes::store::overlay::Overlay;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::{BadRequest, BrowseContext, RecoveryOptions, RecoveryResult};
+use storescope_model::broker::{FaultSimulator, RepairProposer, StartupSimulator};
+use storescope_model::broker::{StoreAnalyzer, StoreBrowser, StoreDetector};
+use storescope_model::contents::filter::Filter;
+use storescope_model::contents::rows::{
+    LogScanProgress, Message, MessageRow, RowContent, ScanPosition,
+};
+use storescope_model::replay::map::{MapFile, StoreMap};
+use storescope_model::replay::trace::TraceRecorder;
+use storescope_model::result::check_report::{CheckReport, CheckTotals};
+use storescope_model::result::outcome::{Amount, BrokerInfo, BrokerUsed, LogEntryKind};
+use storescope_model::result::outcome::{Outcome, Stage, StageName};
+use storescope_model::{Change, Finding, Location, Progress, Severity};
+use storescope_model::{facts, rules};
 
 rules! {
     STOPPED "toy.stopped" "Toy#start" Load Choice "1";

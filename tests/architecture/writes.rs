@@ -37,7 +37,7 @@ fn only_the_listed_files_write_to_a_disk() {
         // This creates the folder of `--save` outside every store, and deletes its own capsules.
         "src/bin/storescope/commands/guard/saved.rs",
         // This creates unnamed files in the system's temporary folder.
-        "src/store/disk/mod.rs",
+        "crates/bytes/src/store/disk/mod.rs",
     ];
     assert_absent(&["src"], &writers, &WRITING_CALLS);
     let only_temporary = &WRITING_CALLS[..WRITING_CALLS.len() - 1];

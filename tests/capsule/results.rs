@@ -8,20 +8,20 @@ use crate::support::sampling::sample;
 use crate::support::{self, case, cases, kafka, recovery_options, store_of};
 use serde_json::Value;
 use std::rc::Rc;
-use storescope::Analysis;
-use storescope::broker::RecoveryOptions;
-use storescope::capsule;
-use storescope::capsule::open::Capsule;
-use storescope::capsule::pack::PackedCapsule;
-use storescope::evidence::aliases::Aliases;
-use storescope::input::{self, OpenedStore};
-use storescope::language::Language;
-use storescope::model::Outcome;
-use storescope::model::result::outcome::EndKind;
-use storescope::operations;
-use storescope::planner::assessment::AssessmentScope;
-use storescope::report::{Format, ReportOptions, report};
-use storescope::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_engine::Analysis;
+use storescope_engine::input::{self, OpenedStore};
+use storescope_engine::operations;
+use storescope_engine::planner::assessment::AssessmentScope;
+use storescope_language::Language;
+use storescope_model::Outcome;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::evidence::aliases::Aliases;
+use storescope_model::result::outcome::EndKind;
+use storescope_view::capsule;
+use storescope_view::capsule::open::Capsule;
+use storescope_view::capsule::pack::PackedCapsule;
+use storescope_view::report::{Format, ReportOptions, report};
 
 /// The time at which the capsules are made and the broker would start.
 const NOW: i64 = 1_766_000_000_000;
@@ -40,10 +40,10 @@ pub fn opened(packed: &PackedCapsule) -> Capsule {
     assert!(zip.capsule.is_some());
     let mut unpacked = Vec::new();
     packed.write(&mut unpacked).unwrap();
-    let archive = storescope::store::archive::open(
+    let archive = storescope_bytes::store::archive::open(
         "case.zip",
         Rc::new(unpacked),
-        storescope::store::archive::Limits::default(),
+        storescope_bytes::store::archive::Limits::default(),
         &mut |_, _| {},
     );
     capsule::open::open(&archive.ok().unwrap().store)

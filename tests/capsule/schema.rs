@@ -6,8 +6,8 @@ use crate::support::{self, case, kafka, recovery_options, root, store_of};
 use rmpv::Value;
 use std::collections::BTreeSet;
 use std::fs;
-use storescope::broker::RecoveryOptions;
-use storescope::store::Store;
+use storescope_bytes::store::Store;
+use storescope_model::broker::RecoveryOptions;
 
 /// The keys of these maps are data, not field names.
 const DICTIONARIES: [&str; 8] = [
@@ -99,7 +99,7 @@ fn the_stored_fields_equal_the_schema() {
     let (missing, unlisted) = (&listed - &written, &written - &listed);
     assert!(
         missing.is_empty(),
-        "add a migration to src/capsule/stored.rs, then run with UPDATE_SCHEMA=1: {missing:#?}"
+        "add a migration to crates/view/src/capsule/stored.rs, then run with UPDATE_SCHEMA=1: {missing:#?}"
     );
     assert!(
         unlisted.is_empty(),

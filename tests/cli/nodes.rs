@@ -8,7 +8,7 @@ use crate::support::texts::{shows, shows_with};
 use crate::support::{case, root};
 use serde_json::Value as Json;
 use std::fs;
-use storescope::facts;
+use storescope_model::facts;
 
 /// Returns a replica that lacks the last `without` messages, and whose group `orders` has committed
 /// the offset `orders` in TopicA.

@@ -159,7 +159,7 @@ fn an_archive_that_was_spoiled_in_packing_gets_no_result() {
 #[test]
 fn a_zip_that_storescope_writes_has_a_valid_date() {
     let mut zip = Vec::new();
-    storescope::store::as_zip::write_zip(&[("a", b"b")], &mut zip).unwrap();
+    storescope_bytes::store::as_zip::write_zip(&[("a", b"b")], &mut zip).unwrap();
     // The local header has 1980-01-01 as an MS-DOS date, in which months and days count from 1.
     assert_eq!(zip[12..14], (1_u16 << 5 | 1).to_le_bytes());
 }

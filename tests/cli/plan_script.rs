@@ -12,9 +12,9 @@ use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
-use storescope::language::{Language, escape};
-use storescope::model::edit::Edit;
-use storescope::report::script;
+use storescope_language::{Language, escape};
+use storescope_model::edit::Edit;
+use storescope_view::report::script;
 
 /// Returns `sh` and the other installed shells. BusyBox runs with its own utilities.
 fn shells() -> Vec<Vec<&'static str>> {

@@ -11,11 +11,11 @@ use std::os::unix::fs::{FileExt, MetadataExt, symlink};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 use std::rc::Rc;
-use storescope::broker::repaired_copy::PlannedDirectory;
-use storescope::decode::properties::properties;
-use storescope::language::Language;
-use storescope::report::script::script_for_layout;
-use storescope::{Analysis, operations};
+use storescope_bytes::decode::properties::properties;
+use storescope_engine::{Analysis, operations};
+use storescope_language::Language;
+use storescope_model::broker::repaired_copy::PlannedDirectory;
+use storescope_view::report::script::script_for_layout;
 use walkdir::WalkDir;
 
 /// The length and the checksum of each file. A folder has `None`.

@@ -13,8 +13,8 @@ use std::io::{self, Write};
 use std::os::unix::fs::{MetadataExt, PermissionsExt, symlink};
 use std::path::Path;
 use std::process::{Command, Output, Stdio};
-use storescope::model::edit::{Edit, HexBytes};
-use storescope::store::StorePath;
+use storescope_bytes::store::StorePath;
+use storescope_model::edit::{Edit, HexBytes};
 use walkdir::WalkDir;
 
 const IN_PLACE: &str = "--in-place --undo";

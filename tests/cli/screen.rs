@@ -4,8 +4,8 @@ use crate::support::advice::evidence_of;
 use crate::support::scratch::{Scratch, stdout};
 use std::fs;
 use std::process::Command;
-use storescope::broker::RecoveryOptions;
-use storescope::store::disk;
+use storescope_bytes::store::disk;
+use storescope_model::broker::RecoveryOptions;
 use textwrap::core::display_width;
 
 /// Returns what `recover` prints, after asserting that it says to start or what to type next, and
@@ -174,7 +174,7 @@ fn the_diagram_of_a_report_shows_all_the_damage_among_more_than_ten_thousand_los
         disk_usage: Some(fixtures::disk::USAGE_PERCENT),
         ..RecoveryOptions::default()
     };
-    let analysis = storescope::Analysis::open(&store.store, &options).unwrap();
+    let analysis = storescope_engine::Analysis::open(&store.store, &options).unwrap();
     let evidence = evidence_of(analysis.store(), &options);
     let damage: Vec<_> = evidence
         .damage

@@ -5,8 +5,8 @@ use crate::support::archives::input_files;
 use crate::support::program::exit_status;
 use serde_json::Value;
 use std::fs;
-use storescope::input;
-use storescope::language::Language;
+use storescope_engine::input;
+use storescope_language::Language;
 
 const NO_CRC: [&str; 2] = ["--set", "checkCRCOnRecover=false"];
 

@@ -2,12 +2,12 @@
 
 use super::scenes::scene;
 use crate::support::parallel_map;
-use storescope::course::control::{Control, LEVELS};
-use storescope::course::essay::{Essay, Section};
-use storescope::course::figure::{Figure, Look};
-use storescope::course::question::{Prediction, Score};
-use storescope::course::scene::Scene;
-use storescope::course::simulation::simulate_figure;
+use storescope_engine::simulation::simulate_figure;
+use storescope_view::course::control::{Control, LEVELS};
+use storescope_view::course::essay::{Essay, Section};
+use storescope_view::course::figure::{Figure, Look};
+use storescope_view::course::question::{Prediction, Score};
+use storescope_view::course::scene::Scene;
 
 const SEEDS: u32 = 200;
 

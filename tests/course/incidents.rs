@@ -2,8 +2,8 @@
 
 use super::scenes::{scene, values_of};
 use serde_json::{Value, json};
-use storescope::course::figure::{DISK_LIMIT, Figure, Look, Stream};
-use storescope::course::simulation::simulate_figure;
+use storescope_engine::simulation::simulate_figure;
+use storescope_view::course::figure::{DISK_LIMIT, Figure, Look, Stream};
 
 /// Returns a figure, and the values of its last sentence.
 fn simulate(section: &str, state: &str) -> (Figure, Value) {

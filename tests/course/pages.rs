@@ -4,14 +4,14 @@
 
 use crate::support::root;
 use std::fs;
-use storescope::course::essay::{Essay, lesson_order};
-use storescope::course::lesson::Lesson;
-use storescope::course::question::Score;
-use storescope::course::simulation::simulate_figure;
-use storescope::language::Language;
-use storescope::view_model::essay::{CoursePage, LessonLink, Simulated};
-use storescope::view_model::navigation::course::CourseRoute;
-use storescope::view_model::navigation::route::Route;
+use storescope_engine::simulation::simulate_figure;
+use storescope_language::Language;
+use storescope_view::course::essay::{Essay, lesson_order};
+use storescope_view::course::lesson::Lesson;
+use storescope_view::course::question::Score;
+use storescope_view::essay::{CoursePage, LessonLink, Simulated};
+use storescope_view::navigation::course::CourseRoute;
+use storescope_view::navigation::route::Route;
 
 fn lesson_link(id: &str, language: Language) -> LessonLink {
     let text = fs::read_to_string(root().join(format!("lessons/{id}.toml"))).unwrap();

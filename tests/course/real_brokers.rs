@@ -9,13 +9,13 @@ use flate2::{Compression, read::GzDecoder, write::GzEncoder};
 use serde_json::{Value, json};
 use std::fs::{self, File};
 use std::process::Command;
-use storescope::broker::RecoveryOptions;
-use storescope::course::essay::Essay;
-use storescope::course::question::Question;
-use storescope::course::scene::Scene;
-use storescope::course::simulation::simulate_figure;
-use storescope::operations;
-use storescope::store::Store;
+use storescope_bytes::store::Store;
+use storescope_engine::operations;
+use storescope_engine::simulation::simulate_figure;
+use storescope_model::broker::RecoveryOptions;
+use storescope_view::course::essay::Essay;
+use storescope_view::course::question::Question;
+use storescope_view::course::scene::Scene;
 
 const STORES: usize = 20;
 

@@ -3,12 +3,12 @@
 use crate::support::kafka::KafkaCase;
 use crate::support::{case, kafka, recover, recovery_options, store_of};
 use std::collections::BTreeSet;
-use storescope::Analysis;
-use storescope::broker::RecoveryOptions;
-use storescope::language::{Language, keys};
-use storescope::model::result::outcome::{EndKind, Outcome};
-use storescope::view_model::navigation::stories::{self, STORIES};
-use storescope::view_model::prediction;
+use storescope_engine::Analysis;
+use storescope_language::{Language, keys};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::result::outcome::{EndKind, Outcome};
+use storescope_view::navigation::stories::{self, STORIES};
+use storescope_view::prediction;
 
 /// Each RocketMQ sample with its case. `cargo xtask samples` packs them, and has a test that the
 /// list is the same.

@@ -2,15 +2,15 @@
 
 use serde_json::{Value, json};
 use std::rc::Rc;
-use storescope::broker::RecoveryOptions;
-use storescope::course::control::Control;
-use storescope::course::essay::{Essay, Section};
-use storescope::course::figure::{Figure, Phrase};
-use storescope::course::scene::Scene;
-use storescope::lab::faults::{FaultInjectionResult, apply_actions};
-use storescope::model::edit;
-use storescope::store::{Store, StorePath};
-use storescope::view_model::navigation::route::{Route, StoreSource};
+use storescope_bytes::store::{Store, StorePath};
+use storescope_engine::lab::faults::{FaultInjectionResult, apply_actions};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::edit;
+use storescope_view::course::control::Control;
+use storescope_view::course::essay::{Essay, Section};
+use storescope_view::course::figure::{Figure, Phrase};
+use storescope_view::course::scene::Scene;
+use storescope_view::navigation::route::{Route, StoreSource};
 
 /// A figure with at most this many states is run in all of them.
 const MAX_STATES: usize = 170;

@@ -111,7 +111,7 @@ fn a_very_compressible_record_is_exported_and_an_undecodable_one_is_counted() {
     let segment = store.store.join("00000000000000000000.log");
     let mut batch = fs::read(&segment).unwrap();
     batch[61] = 0;
-    let checksum = storescope::decode::crc::crc32c(&batch[21..]);
+    let checksum = storescope_bytes::decode::crc::crc32c(&batch[21..]);
     batch[17..21].copy_from_slice(&checksum.to_be_bytes());
     fs::write(&segment, batch).unwrap();
     let output = store.run("export");

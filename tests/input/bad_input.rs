@@ -6,13 +6,13 @@ use crate::support::case::StoreFiles;
 use crate::support::texts::shows;
 use crate::support::{case, recovery_options, store_of};
 use std::rc::Rc;
-use storescope::broker::RecoveryOptions;
-use storescope::input;
-use storescope::model::Fact;
-use storescope::model::result::outcome::{EndKind, Outcome};
-use storescope::operations;
-use storescope::store::{ReadAt, ReadError, Store, StorePath};
-use storescope::view_model::text;
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_engine::input;
+use storescope_engine::operations;
+use storescope_model::Fact;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::result::outcome::{EndKind, Outcome};
+use storescope_view::text;
 
 const LOG: &str = "commitlog/00000000000000000000";
 

@@ -8,10 +8,10 @@ use crate::support::kafka::KafkaCase;
 use crate::support::kafka_archive::server_logs;
 use crate::support::{case, kafka, recovery_options, root, store_of};
 use rawzip::CompressionMethod;
-use storescope::broker::RecoveryOptions;
-use storescope::input::{self, OpenedStore};
-use storescope::server_log::compare_server_log;
-use storescope::store::StorePath;
+use storescope_bytes::store::StorePath;
+use storescope_engine::input::{self, OpenedStore};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::server_log::compare_server_log;
 use tar::EntryType;
 
 const FIRST: &str = "00000000000000000000";

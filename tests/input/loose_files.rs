@@ -5,10 +5,10 @@ use crate::support::case::StoreFiles;
 use crate::support::{case, case_of, recovery_options, store_of};
 use std::collections::BTreeMap;
 use std::rc::Rc;
-use storescope::input;
-use storescope::operations;
-use storescope::store::{Store, StorePath};
-use storescope::view_model::browse::inventory::{Inventory, KindState};
+use storescope_bytes::store::{Store, StorePath};
+use storescope_engine::input;
+use storescope_engine::operations;
+use storescope_view::browse::inventory::{Inventory, KindState};
 
 const LOG: &str = "commitlog/00000000000000000000";
 

@@ -7,8 +7,8 @@ use crate::support::scratch::{Scratch, json_lines, run, stdout};
 use serde_json::Value;
 use std::fs::{self, File};
 use std::path::Path;
-use storescope::kafka::format::record::Record;
-use storescope::kafka::writing::batch::{BatchHeaderFields, encode_batch};
+use storescope_kafka::format::record::Record;
+use storescope_kafka::writing::batch::{BatchHeaderFields, encode_batch};
 
 const FIRST_SEGMENT: &str = "00000000000000000000.log";
 const SNAPSHOT: &str = "__cluster_metadata-0/00000000000000000142-0000000001.checkpoint";

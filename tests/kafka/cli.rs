@@ -8,7 +8,7 @@ use serde_json::Value;
 use std::fs;
 use std::path::PathBuf;
 use std::process::{Command, Output};
-use storescope::language::Language;
+use storescope_language::Language;
 
 /// A case's log directory on disk, which is deleted on drop.
 struct OnDisk {

@@ -6,14 +6,15 @@ use crate::support::kafka::{Case, KafkaCase, of_subject};
 use crate::support::{assert_none, compare, parallel_map};
 use serde_json::{Map, Value, json};
 use std::sync::LazyLock;
-use storescope::broker::{RecoveryOptions, RecoveryResult, RepairProposer, StoreAnalyzer};
-use storescope::kafka::open::cluster_image::ClusterImage;
-use storescope::kafka::{self, Kafka, release::Release, rules};
-use storescope::language::Language;
-use storescope::model::result::outcome::EndKind;
-use storescope::store::{Store, StorePath};
-use storescope::view_model::common::steps;
-use storescope::view_model::{advice, text};
+use storescope_bytes::store::{Store, StorePath};
+use storescope_kafka::open::cluster_image::ClusterImage;
+use storescope_kafka::release::Release;
+use storescope_kafka::{Kafka, rules};
+use storescope_language::Language;
+use storescope_model::broker::{RecoveryOptions, RecoveryResult, RepairProposer, StoreAnalyzer};
+use storescope_model::result::outcome::EndKind;
+use storescope_view::common::steps;
+use storescope_view::{advice, text};
 
 static CASES: LazyLock<Vec<Case>> = LazyLock::new(|| of_subject("image"));
 
@@ -95,7 +96,15 @@ fn only_a_node_that_is_not_a_controller_is_advised_to_delete_its_metadata() {
 fn recover_case(case: &Case, without: Option<&str>) -> RecoveryResult {
     let (store, asked) = (case.store(), RecoveryOptions::default());
     let release = Release::parse(&case.release).unwrap();
-    kafka::analysis::recover_without(&store, &asked, release, false, without, &mut |_| {}).unwrap()
+    storescope_kafka::analysis::recover_without(
+        &store,
+        &asked,
+        release,
+        false,
+        without,
+        &mut |_| {},
+    )
+    .unwrap()
 }
 
 fn has_other_voters(case: &Case) -> bool {

@@ -6,14 +6,14 @@ use crate::support::{self, assert_none, parallel_map, store_of};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
-use storescope::broker::RecoveryOptions;
-use storescope::contents::consumer_offsets::{ConsumerOffsets, GroupProgress};
-use storescope::input;
-use storescope::language::Language;
-use storescope::model::{Fact, Finding};
-use storescope::operations;
-use storescope::store::{Store, StorePath};
-use storescope::view_model::results::consumer_offsets::lines;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_engine::input;
+use storescope_engine::operations;
+use storescope_language::Language;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::contents::consumer_offsets::{ConsumerOffsets, GroupProgress};
+use storescope_model::{Fact, Finding};
+use storescope_view::results::consumer_offsets::lines;
 
 /// Returns the recorded cases, or newly recorded ones from another directory.
 fn cases() -> Vec<Case> {
@@ -407,7 +407,10 @@ fn a_partition_in_two_directories_is_reported_unless_they_belong_to_different_br
 fn traces_of_a_full_disk_are_reported_with_the_files_that_can_be_deleted() {
     let told = |case: &Case, id: &str| -> Vec<String> {
         let mut store = case.store();
-        store.set_disk_usage(Some(storescope::store::DiskUsage { used: 100, free: 0 }));
+        store.set_disk_usage(Some(storescope_bytes::store::DiskUsage {
+            used: 100,
+            free: 0,
+        }));
         let findings = support::recover(&store, &harness_options(case))
             .outcome
             .findings;

@@ -3,9 +3,9 @@
 
 use crate::support::kafka::{Case, KafkaCase, RELEASES, cases};
 use std::collections::BTreeSet;
-use storescope::model::result::outcome::EndKind;
-use storescope::model::{Outcome, Severity};
-use storescope::operations;
+use storescope_engine::operations;
+use storescope_model::result::outcome::EndKind;
+use storescope_model::{Outcome, Severity};
 
 const MODERN: [&str; 3] = ["2.8.2", "3.9.2", "4.4.0"];
 const SINCE_0_10: [&str; 4] = ["0.10.2.2", "2.8.2", "3.9.2", "4.4.0"];

@@ -3,17 +3,17 @@
 
 use crate::support::plans::{best_and_plain, remedies, steps};
 use std::rc::Rc;
-use storescope::broker::RecoveryOptions;
-use storescope::kafka::analysis::losses::losses;
-use storescope::kafka::format::batch::computed_crc;
-use storescope::kafka::format::compression::ZstdTrailingBytesHandling::ToTheEnd;
-use storescope::kafka::format::legacy::{self, LegacyMessage, WrapperDecodingMode};
-use storescope::kafka::format::record::{self, Record};
-use storescope::kafka::writing::batch::{BatchHeaderFields, encode_batch};
-use storescope::model::edit;
-use storescope::model::result::plan::Plan;
-use storescope::operations;
-use storescope::store::{Store, StorePath};
+use storescope_bytes::store::{Store, StorePath};
+use storescope_engine::operations;
+use storescope_kafka::analysis::losses::losses;
+use storescope_kafka::format::batch::computed_crc;
+use storescope_kafka::format::compression::ZstdTrailingBytesHandling::ToTheEnd;
+use storescope_kafka::format::legacy::{self, LegacyMessage, WrapperDecodingMode};
+use storescope_kafka::format::record::{self, Record};
+use storescope_kafka::writing::batch::{BatchHeaderFields, encode_batch};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::edit;
+use storescope_model::result::plan::Plan;
 
 const SEGMENT: &str = "t-0/00000000000000000000.log";
 const INDEX: &str = "t-0/00000000000000000000.index";

@@ -7,12 +7,12 @@ use crate::support::{assert_none, parallel_map, root};
 use serde_json::Value;
 use std::path::PathBuf;
 use std::rc::Rc;
-use storescope::broker::{RecoveryOptions, StoreDetector};
-use storescope::kafka::Kafka;
-use storescope::kafka::open::bootstrap;
-use storescope::kafka::open::ids::{LogDirMeta, find_meta_properties_error, finding};
-use storescope::model::edit::HexBytes;
-use storescope::store::{Store, StorePath};
+use storescope_bytes::store::{Store, StorePath};
+use storescope_kafka::Kafka;
+use storescope_kafka::open::bootstrap;
+use storescope_kafka::open::ids::{LogDirMeta, find_meta_properties_error, finding};
+use storescope_model::broker::{RecoveryOptions, StoreDetector};
+use storescope_model::edit::HexBytes;
 
 /// `IDS=FOLDER` selects newly recorded goldens: `FOLDER/ids-3.9.2.jsonl` and
 /// `FOLDER/bootstraps-3.9.2.jsonl`.

@@ -8,7 +8,7 @@ use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::rc::Rc;
-use storescope::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
 
 type Offsets = BTreeSet<i64>;
 
@@ -94,7 +94,8 @@ fn records_in_a_batch_too_large_to_decompress_are_not_counted() {
     let store = store_of(Rc::new(too_large_to_open()));
     let asked = case("3.9.2", "torn-tail").recovery_options();
     let started = support::recover(&store, &asked);
-    let counted = storescope::operations::losses(&store, &started, &asked, &mut drop, &mut |_| {});
+    let counted =
+        storescope_engine::operations::losses(&store, &started, &asked, &mut drop, &mut |_| {});
     assert!(counted.is_err(), "{counted:?}");
 }
 
@@ -217,6 +218,7 @@ fn legacy_wrappers_that_expand_very_much_exhaust_the_budget() {
     let store = store_of(Rc::new(Vec::from_iter((0..200).flat_map(at))));
     let asked = case("2.8.2", "torn-tail").recovery_options();
     let started = support::recover(&store, &asked);
-    let counted = storescope::operations::losses(&store, &started, &asked, &mut drop, &mut |_| {});
+    let counted =
+        storescope_engine::operations::losses(&store, &started, &asked, &mut drop, &mut |_| {});
     assert!(counted.is_err(), "{counted:?}");
 }

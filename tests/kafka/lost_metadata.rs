@@ -9,8 +9,8 @@ use crate::support::steps::commands;
 use serde_json::Value;
 use std::fs;
 use std::process::{Command, Output};
-use storescope::kafka::open::cluster_image::ClusterImage;
-use storescope::language::Language;
+use storescope_kafka::open::cluster_image::ClusterImage;
+use storescope_language::Language;
 
 const GONE: &str = "kafka-metadata-log-gone";
 const STRAY: &str = "kafka-stray";

@@ -8,13 +8,14 @@ use crate::support::{
 };
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
-use storescope::broker::RecoveryOptions;
-use storescope::input;
-use storescope::kafka::{self, release::Release, rules};
-use storescope::model::Outcome;
-use storescope::model::result::outcome::EndKind;
-use storescope::operations;
-use storescope::store::{Store, StorePath};
+use storescope_bytes::store::{Store, StorePath};
+use storescope_engine::input;
+use storescope_engine::operations;
+use storescope_kafka::release::Release;
+use storescope_kafka::rules;
+use storescope_model::Outcome;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::result::outcome::EndKind;
 
 /// Compares the state after loading, the bytes of every file, and `afterClose`, which is what a
 /// clean shutdown writes.
@@ -110,7 +111,7 @@ fn rules_in(outcome: &Outcome) -> BTreeSet<String> {
 
 fn difference_without(case: &Case, rule: &str) -> Option<String> {
     let release = Release::parse(&case.release).unwrap();
-    let recovered = kafka::analysis::recover_without(
+    let recovered = storescope_kafka::analysis::recover_without(
         &case.store(),
         &case.recovery_options(),
         release,

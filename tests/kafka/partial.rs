@@ -6,8 +6,8 @@ use crate::support::kafka::{Case, KafkaCase, case, cases};
 use crate::support::sampling::sample;
 use crate::support::{assert_none, parallel_map, recover, store_of};
 use std::collections::BTreeMap;
-use storescope::language::Language;
-use storescope::model::{Fact, Finding, Outcome};
+use storescope_language::Language;
+use storescope_model::{Fact, Finding, Outcome};
 
 /// Returns the directory and the base offset of a segment file.
 fn segment(path: &str) -> Option<(&str, i64)> {

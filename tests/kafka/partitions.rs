@@ -6,10 +6,10 @@ use crate::support::kafka::{Case, KafkaCase, case, cases};
 use crate::support::{assert_none, parallel_map};
 use serde_json::Value;
 use std::rc::Rc;
-use storescope::broker::RecoveryOptions;
-use storescope::model::Outcome;
-use storescope::model::result::partition::{PartitionFate, PartitionVerdict};
-use storescope::store::{Store, StorePath};
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::Outcome;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::result::partition::{PartitionFate, PartitionVerdict};
 
 fn partition<'o>(outcome: &'o Outcome, name: &str) -> &'o PartitionFate {
     let mut partitions = outcome.partitions.iter();

@@ -9,11 +9,11 @@ use crate::support::{losses, parallel_map};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::rc::Rc;
-use storescope::broker::RecoveryOptions;
-use storescope::input;
-use storescope::model::edit;
-use storescope::operations;
-use storescope::store::{ReadAt, Store, StorePath};
+use storescope_bytes::store::{ReadAt, Store, StorePath};
+use storescope_engine::input;
+use storescope_engine::operations;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::edit;
 
 /// A set of records, each identified by topic, partition and offset.
 type Records = BTreeSet<(String, i32, i64)>;

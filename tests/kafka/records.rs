@@ -4,13 +4,13 @@
 use crate::support;
 use serde_json::{Map, Value, json};
 use std::rc::Rc;
-use storescope::decode::FieldTree;
-use storescope::input;
-use storescope::kafka::format::group_record::{self, GroupRecord, GroupValue};
-use storescope::kafka::format::metadata_record;
-use storescope::kafka::format::schema::{Members, SchemaValue};
-use storescope::model::Location;
-use storescope::store::{Store, StorePath};
+use storescope_bytes::decode::FieldTree;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_engine::input;
+use storescope_kafka::format::group_record::{self, GroupRecord, GroupValue};
+use storescope_kafka::format::metadata_record;
+use storescope_kafka::format::schema::{Members, SchemaValue};
+use storescope_model::Location;
 
 struct RecordedGroupRecord {
     label: String,
@@ -231,7 +231,7 @@ fn batch(records: &[(&[u8], Option<&[u8]>)]) -> Vec<u8> {
     batch.extend([0, 0, 0, 0, 2]);
     batch.extend([0; 4]);
     batch.extend(checked);
-    let crc = storescope::kafka::format::batch::computed_crc(&batch);
+    let crc = storescope_kafka::format::batch::computed_crc(&batch);
     batch[17..21].copy_from_slice(&crc.to_be_bytes());
     batch
 }
@@ -252,13 +252,16 @@ fn fields_in(topic: &str, bytes: Vec<u8>) -> FieldTree {
     let mut store = Store::new("logs");
     let place = Location::whole(&path, bytes.len() as u64);
     store.insert(path, Rc::new(bytes));
-    input::model_for(&store, &storescope::broker::RecoveryOptions::default())
-        .decode_fields_at(
-            &store,
-            &storescope::broker::RecoveryOptions::default(),
-            &place,
-        )
-        .unwrap()
+    input::model_for(
+        &store,
+        &storescope_model::broker::RecoveryOptions::default(),
+    )
+    .decode_fields_at(
+        &store,
+        &storescope_model::broker::RecoveryOptions::default(),
+        &place,
+    )
+    .unwrap()
 }
 
 #[test]

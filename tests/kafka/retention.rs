@@ -6,9 +6,9 @@ use crate::support::{self, assert_none, parallel_map};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
-use storescope::broker::RecoveryOptions;
-use storescope::model::Severity;
-use storescope::store::{MemoryFileWithMtime, Store, StorePath};
+use storescope_bytes::store::{MemoryFileWithMtime, Store, StorePath};
+use storescope_model::Severity;
+use storescope_model::broker::RecoveryOptions;
 
 fn cases() -> Vec<Case> {
     support::kafka::of_subject("retention")
@@ -199,7 +199,7 @@ fn retention_is_lifted_with_a_setting_that_the_version_accepts() {
             .outcome
             .findings;
         let finding = findings.iter().find(|it| it.id == "k-retention").unwrap();
-        for language in storescope::language::Language::ALL {
+        for language in storescope_language::Language::ALL {
             assert!(language.finding(finding).to_string().contains(setting));
         }
     }

@@ -4,9 +4,9 @@
 use crate::support::kafka::{KafkaCase, case, cases};
 use crate::support::kafka_archive::server_logs;
 use crate::support::{assert_none, parallel_map, root};
-use storescope::input;
-use storescope::model::Fact;
-use storescope::server_log::{LineMatch, compare_server_log};
+use storescope_engine::input;
+use storescope_model::Fact;
+use storescope_model::server_log::{LineMatch, compare_server_log};
 
 /// Lines that belong to no step: those of background tasks about deleted files, and those about
 /// producers and epochs that the log contradicts.

@@ -6,15 +6,15 @@ use serde_json::{Value, json};
 use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
-use storescope::broker::RecoveryOptions;
-use storescope::input;
-use storescope::kafka::format::batch::TRANSACTIONAL;
-use storescope::kafka::format::record::Record;
-use storescope::kafka::release::SupportedRelease;
-use storescope::kafka::writing::batch::{BatchHeaderFields, encode_batch};
-use storescope::model::versions::release::ReleaseRuleSet as _;
-use storescope::store::overlay::Overlay;
-use storescope::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_bytes::store::overlay::Overlay;
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_engine::input;
+use storescope_kafka::format::batch::TRANSACTIONAL;
+use storescope_kafka::format::record::Record;
+use storescope_kafka::release::SupportedRelease;
+use storescope_kafka::writing::batch::{BatchHeaderFields, encode_batch};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::versions::release::ReleaseRuleSet as _;
 
 const SEGMENT: &str = "orders-0/00000000000000000000.log";
 /// Enough batches for indexes of more than one overlay page.

@@ -7,19 +7,19 @@ use serde_json::Value;
 use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::rc::Rc;
-use storescope::broker::{BrowseContext, RecoveryOptions};
-use storescope::contents::filter::{Filter, RowCategory, TextPattern};
-use storescope::contents::rows::{
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_engine::input;
+use storescope_engine::operations;
+use storescope_engine::operations::message_search::MessageSearch;
+use storescope_model::Location;
+use storescope_model::broker::{BrowseContext, RecoveryOptions};
+use storescope_model::contents::filter::{Filter, RowCategory, TextPattern};
+use storescope_model::contents::rows::{
     BatchRecord, EntryRow, FetchFrom, FetchRequest, MessageRow, RecoveredLogState, RowContent,
     RowFate,
 };
-use storescope::input;
-use storescope::model::Location;
-use storescope::model::replay::map::LaneKind;
-use storescope::model::replay::trace::StoreSnapshotPoint;
-use storescope::operations;
-use storescope::operations::message_search::MessageSearch;
-use storescope::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_model::replay::map::LaneKind;
+use storescope_model::replay::trace::StoreSnapshotPoint;
 
 /// Returns all rows that match a filter. It searches and reads in small steps, as the page does.
 fn rows(

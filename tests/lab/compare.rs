@@ -5,20 +5,22 @@ use crate::support::advice::assessed;
 use crate::support::kafka::KafkaCase;
 use crate::support::{case, kafka, recovery_options, store_of};
 use std::rc::Rc;
-use storescope::broker::RecoveryOptions;
-use storescope::cluster::logs;
-use storescope::input;
-use storescope::lab::WhatIf;
-use storescope::model::Outcome;
-use storescope::model::edit::Edit;
-use storescope::model::result::difference::{
+use storescope_bytes::store::{Store, StorePath};
+use storescope_engine::analysis::compare_scenario;
+use storescope_engine::cluster::logs;
+use storescope_engine::input;
+use storescope_engine::lab;
+use storescope_model::Outcome;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::edit::Edit;
+use storescope_model::result::difference::{
     ComparedVerdictField, compare_verdict_fields, difference,
 };
-use storescope::store::{Store, StorePath};
+use storescope_model::what_if::WhatIf;
 
 fn under(store: &Store, asked: &RecoveryOptions, release: &str) -> Outcome {
     let what_if = WhatIf::with_release(asked, release.to_owned());
-    what_if.recover(store, &mut |_| {}).unwrap().outcome
+    lab::recover(&what_if, store, &mut |_| {}).unwrap().outcome
 }
 
 /// The queues lag after a clean shutdown. 4.9 dispatches the missing messages at startup, and 5.1
@@ -106,9 +108,8 @@ fn the_summary_of_another_version_keeps_its_verdict_and_omits_its_lists() {
     let (store, asked) = (store_of(case.store()), recovery_options(&case));
     let left = under(&store, &asked, "rocketmq-4.9.3");
     let right = under(&store, &asked, "rocketmq-5.1.4");
-    let beside = WhatIf::with_release(&asked, "rocketmq-5.1.4".to_owned())
-        .compare(&store, &left, &mut |_| {})
-        .unwrap();
+    let scenario = WhatIf::with_release(&asked, "rocketmq-5.1.4".to_owned());
+    let beside = compare_scenario(&scenario, &store, &left, &mut |_| {}).unwrap();
     let whole = difference(&left, &right);
     assert_eq!(beside.differs, whole.verdict);
     let told: Vec<ComparedVerdictField> = compare_verdict_fields(&left, &beside.outcome)
@@ -143,13 +144,13 @@ fn every_candidate_gets_a_verdict_if_the_files_do_not_reveal_the_version() {
         release: None,
         ..recovery_options(&case)
     };
-    let outcome = WhatIf {
+    let scenario = WhatIf {
         asked: nobody_said.clone(),
         edits: Vec::new(),
-    }
-    .recover(&store, &mut |_| {})
-    .unwrap()
-    .outcome;
+    };
+    let outcome = lab::recover(&scenario, &store, &mut |_| {})
+        .unwrap()
+        .outcome;
     let found = assessed(&store, &nobody_said).0.candidates;
     assert!(!found.is_empty());
     for candidate in &found {

@@ -4,19 +4,19 @@ use crate::support::damage::SeededRng;
 use crate::support::kafka::KafkaCase;
 use crate::support::{case, kafka, recover, recovery_options, store_of};
 use std::rc::Rc;
-use storescope::broker::{RecordKind, RecoveryOptions};
-use storescope::decode::num::{u64_of, usize_of};
-use storescope::input;
-use storescope::lab::SimulationError;
-use storescope::language::Language;
-use storescope::model::lab_action::{PAGE, PowerLossRisk, SimulatedWriteOrFault, SurvivingPages};
-use storescope::model::replay::trace::Mark;
-use storescope::model::result::outcome::EndKind;
-use storescope::model::{Location, Outcome};
-use storescope::operations;
-use storescope::store::{Store, StorePath};
-use storescope::view_model::navigation::lab;
-use storescope::view_model::navigation::route::{Route, StoreSource};
+use storescope_bytes::decode::num::{u64_of, usize_of};
+use storescope_bytes::store::{Store, StorePath};
+use storescope_engine::input;
+use storescope_engine::lab::SimulationError;
+use storescope_engine::operations;
+use storescope_language::Language;
+use storescope_model::broker::{RecordKind, RecoveryOptions};
+use storescope_model::lab_action::{PAGE, PowerLossRisk, SimulatedWriteOrFault, SurvivingPages};
+use storescope_model::replay::trace::Mark;
+use storescope_model::result::outcome::EndKind;
+use storescope_model::{Location, Outcome};
+use storescope_view::navigation::lab;
+use storescope_view::navigation::route::{Route, StoreSource};
 
 /// Copies a store into plain files, without its edit history.
 fn fresh(store: &Store) -> Store {
@@ -33,7 +33,7 @@ fn fresh(store: &Store) -> Store {
 }
 
 fn bytes(store: &Store) -> Vec<(String, Vec<u8>)> {
-    let read = |(path, file): (&StorePath, &Rc<dyn storescope::store::ReadAt>)| {
+    let read = |(path, file): (&StorePath, &Rc<dyn storescope_bytes::store::ReadAt>)| {
         let mut bytes = vec![0; usize_of(file.size())];
         file.read_exact_at(0, &mut bytes).unwrap();
         (path.as_str().to_owned(), bytes)
@@ -393,5 +393,5 @@ fn after(
     asked: &RecoveryOptions,
     actions: &[SimulatedWriteOrFault],
 ) -> Result<Store, SimulationError> {
-    storescope::lab::faults::apply_actions(store, asked, actions).map(|left| left.store)
+    storescope_engine::lab::faults::apply_actions(store, asked, actions).map(|left| left.store)
 }

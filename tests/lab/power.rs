@@ -4,14 +4,14 @@
 use crate::support::kafka_archive::{self, Case};
 use crate::support::{assert_none, parallel_map, root, store_of};
 use std::collections::BTreeMap;
-use storescope::broker::{LogRecordSpan, RecordKind, RecoveryOptions};
-use storescope::decode::num::usize_of;
-use storescope::input;
-use storescope::lab::faults::apply_actions;
-use storescope::model::Outcome;
-use storescope::model::lab_action::{SimulatedWriteOrFault, SurvivingPages};
-use storescope::operations;
-use storescope::store::{ReadAt, Store, StorePath};
+use storescope_bytes::decode::num::usize_of;
+use storescope_bytes::store::{ReadAt, Store, StorePath};
+use storescope_engine::input;
+use storescope_engine::lab::faults::apply_actions;
+use storescope_engine::operations;
+use storescope_model::Outcome;
+use storescope_model::broker::{LogRecordSpan, RecordKind, RecoveryOptions};
+use storescope_model::lab_action::{SimulatedWriteOrFault, SurvivingPages};
 
 const BROKERS: [&str; 6] = [
     "rocketmq-4.9.3",

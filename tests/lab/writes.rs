@@ -3,21 +3,21 @@
 
 use crate::support::kafka::KafkaCase;
 use crate::support::{case_of, kafka, recovery_options, store_of};
-use storescope::broker::RecoveryOptions;
-use storescope::decode::Cursor;
-use storescope::input;
-use storescope::kafka::format::batch::{BatchHeader, CODEC_MASK};
-use storescope::kafka::format::compression::ZstdTrailingBytesHandling;
-use storescope::kafka::format::record::records;
-use storescope::kafka::writing::batch;
-use storescope::lab::{SimulationError, faults};
-use storescope::model::Outcome;
-use storescope::model::lab_action::{SimulatedMessageSpec, SimulatedWriteOrFault, WriteStage};
-use storescope::model::result::outcome::EndKind;
-use storescope::operations;
-use storescope::rocketmq::format::message::{self, MessageVersion};
-use storescope::rocketmq::writing::record;
-use storescope::store::{Store, StorePath};
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_engine::input;
+use storescope_engine::lab::{SimulationError, faults};
+use storescope_engine::operations;
+use storescope_kafka::format::batch::{BatchHeader, CODEC_MASK};
+use storescope_kafka::format::compression::ZstdTrailingBytesHandling;
+use storescope_kafka::format::record::records;
+use storescope_kafka::writing::batch;
+use storescope_model::Outcome;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::lab_action::{SimulatedMessageSpec, SimulatedWriteOrFault, WriteStage};
+use storescope_model::result::outcome::EndKind;
+use storescope_rocketmq::format::message::{self, MessageVersion};
+use storescope_rocketmq::writing::record;
 
 const RELEASES: [&str; 5] = ["4.9.3", "4.9.8", "5.1.4", "5.3.3", "5.5.1"];
 
@@ -61,7 +61,7 @@ fn a_batch_is_written_as_the_real_broker_stores_it() {
                         .is_ok_and(|attributes| attributes & CODEC_MASK == 0);
                 let read = records(bytes, ZstdTrailingBytesHandling::ToTheEnd);
                 let is_sound = read.fault.is_none()
-                    && header.crc() == Ok(storescope::kafka::format::batch::computed_crc(bytes));
+                    && header.crc() == Ok(storescope_kafka::format::batch::computed_crc(bytes));
                 // Compaction leaves offset gaps, and a log append time replaces the times of all
                 // records.
                 let has_all = header.last_offset_delta().ok()

@@ -5,7 +5,7 @@ use std::fs;
 
 #[test]
 fn every_file_of_texts_names_tests_that_exist() {
-    let folders = fs::read_dir(root().join("src/language/texts")).unwrap();
+    let folders = fs::read_dir(root().join("crates/texts/data")).unwrap();
     let files = folders.flat_map(|folder| fs::read_dir(folder.unwrap().path()).unwrap());
     let files = Vec::from_iter(files.map(|file| file.unwrap().path()));
     assert!(!files.is_empty());

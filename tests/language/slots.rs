@@ -3,11 +3,11 @@
 use crate::support::case::Case;
 use crate::support::{cases_of_all_layouts, parallel_map, recover, recovery_options, store_of};
 use std::collections::BTreeSet;
-use storescope::language::{Language, Sentence, numbers, sentence};
-use storescope::model::Facts;
-use storescope::model::result::outcome::Outcome;
-use storescope::view_model::common::steps;
-use storescope::view_model::{advice, text};
+use storescope_language::{Language, Sentence, numbers, sentence};
+use storescope_model::Facts;
+use storescope_model::result::outcome::Outcome;
+use storescope_view::common::steps;
+use storescope_view::{advice, text};
 
 /// Returns true if a sentence has an empty slot, which is rendered as its name in braces.
 fn has_empty_slot(sentence: &Sentence) -> bool {
@@ -82,7 +82,8 @@ fn an_empty_slot_is_detected() {
 
 #[test]
 fn durations_and_sets_are_written_as_prose() {
-    let facts = storescope::facts! { span = numbers::format_duration(15_240), stored = "{1}" };
+    let facts =
+        storescope_model::facts! { span = numbers::format_duration(15_240), stored = "{1}" };
     let text = |language: Language, key| language.plain(key, &facts).replace('\u{a0}', " ");
     assert_eq!(
         text(Language::English, "assumes.startup-now"),
@@ -95,7 +96,7 @@ fn durations_and_sets_are_written_as_prose() {
 #[test]
 fn the_reason_for_an_exception_is_translated_if_it_is_known() {
     for (why, shown) in [("an invalid topic id", "topic ID 无效"), ("other", "other")] {
-        let facts = storescope::facts! { why = why };
+        let facts = storescope_model::facts! { why = why };
         let text = sentence::fill("{why:exception}", &facts, Language::Chinese);
         assert_eq!(text.to_string(), shown);
     }

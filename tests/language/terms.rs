@@ -3,7 +3,7 @@
 use crate::support::{docs, root};
 use std::collections::BTreeSet;
 use std::fs::{read_dir, read_to_string};
-use storescope::language::Language;
+use storescope_language::Language;
 
 /// Each Chinese term, with the synonyms that must not be used for it.
 const CHINESE_TERMS: &[(&str, &[&str])] = &[

@@ -11,7 +11,7 @@ use crate::support::{parallel_map, root};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::{env, fs};
-use storescope::language::Language;
+use storescope_language::Language;
 
 const TABLE: &str = "tests/model/findings.tsv";
 const UNTESTED: &str = "untested";

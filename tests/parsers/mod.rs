@@ -14,8 +14,8 @@ use rawzip::CompressionMethod;
 use std::path::Path;
 use std::rc::Rc;
 use std::{env, fs};
-use storescope::broker::RecoveryOptions;
-use storescope::store::archive::{self, Limits};
+use storescope_bytes::store::archive::{self, Limits};
+use storescope_model::broker::RecoveryOptions;
 
 const TRIALS: u64 = 300;
 

@@ -5,13 +5,13 @@
 //! them as a plain tar, which has no checksum over its data.
 
 use std::rc::Rc;
-use storescope::broker::RecoveryOptions;
-use storescope::input;
-use storescope::operations;
-use storescope::rocksdb::write_ahead::WalRecoveryMode;
-use storescope::rocksdb::{Database, OpenOptions};
-use storescope::store::archive::{self, Limits};
-use storescope::store::{Store, StorePath};
+use storescope_bytes::store::archive::{self, Limits};
+use storescope_bytes::store::{Store, StorePath};
+use storescope_engine::input;
+use storescope_engine::operations;
+use storescope_model::broker::RecoveryOptions;
+use storescope_rocksdb::write_ahead::WalRecoveryMode;
+use storescope_rocksdb::{Database, OpenOptions};
 
 /// A few bytes of a tar can claim a sparse file of any size, which is valid and only slow.
 const MAX_STORE_BYTES: u64 = 8 << 20;
@@ -66,13 +66,13 @@ pub fn rocksdb(bytes: &[u8]) {
 }
 
 pub fn fastjson(bytes: &[u8]) {
-    use storescope::rocketmq::format::fastjson::{parse, salvage};
+    use storescope_rocketmq::format::fastjson::{parse, salvage};
     let text = String::from_utf8_lossy(bytes);
     let _ = (parse(&text), salvage(&text));
 }
 
 pub fn properties(bytes: &[u8]) {
-    storescope::decode::properties::properties(bytes);
+    storescope_bytes::decode::properties::properties(bytes);
 }
 
 pub fn rocketmq_log(bytes: &[u8]) {

@@ -11,15 +11,15 @@ use rayon::prelude::*;
 use std::collections::HashSet;
 use std::fs;
 use std::rc::Rc;
-use storescope::broker::RecoveryOptions;
-use storescope::kafka::format::batch::computed_crc;
-use storescope::kafka::format::compression::ZstdTrailingBytesHandling::ToTheEnd;
-use storescope::kafka::format::record;
-use storescope::model::edit;
-use storescope::planner::assessment::AssessmentScope;
-use storescope::store::find::end_of_data;
-use storescope::store::{ReadAt, Store, StorePath, disk};
-use storescope::{Analysis, input};
+use storescope_bytes::store::find::end_of_data;
+use storescope_bytes::store::{ReadAt, Store, StorePath, disk};
+use storescope_engine::planner::assessment::AssessmentScope;
+use storescope_engine::{Analysis, input};
+use storescope_kafka::format::batch::computed_crc;
+use storescope_kafka::format::compression::ZstdTrailingBytesHandling::ToTheEnd;
+use storescope_kafka::format::record;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::edit;
 
 const KAFKA: &str = "--broker kafka-3.7.1 --at 2026-12-30T08:00Z";
 

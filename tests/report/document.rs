@@ -11,16 +11,16 @@ use crate::support::{case, cases, recover, recovery_options, store_of};
 use sha2::{Digest, Sha256};
 use std::collections::BTreeSet;
 use std::rc::Rc;
-use storescope::evidence::Evidence;
-use storescope::evidence::inputs::{self, InputFile};
-use storescope::facts;
-use storescope::input;
-use storescope::language::Language;
-use storescope::model::Outcome;
-use storescope::model::replay::reserved_names;
-use storescope::report::consequences::AuthorNotes;
-use storescope::report::{Format, ReportOptions, report};
-use storescope::store::{Store, StorePath};
+use storescope_bytes::store::{Store, StorePath};
+use storescope_engine::input;
+use storescope_language::Language;
+use storescope_model::Outcome;
+use storescope_model::evidence::Evidence;
+use storescope_model::evidence::inputs::{self, InputFile};
+use storescope_model::facts;
+use storescope_model::replay::reserved_names;
+use storescope_view::report::consequences::AuthorNotes;
+use storescope_view::report::{Format, ReportOptions, report};
 
 const FORMATS: [Format; 3] = [Format::Html, Format::Markdown, Format::Json];
 

@@ -134,7 +134,7 @@ fn a_healthy_store_needs_nothing() {
 
 #[test]
 fn every_premise_that_can_decide_has_an_assumption() {
-    let english = storescope::language::Language::English;
+    let english = storescope_language::Language::English;
     let texts = english.texts();
     let premises: Vec<_> = texts
         .filter_map(|(key, _)| key.strip_prefix("branches."))

@@ -16,15 +16,15 @@ use sha1::Sha1;
 use sha2::{Digest, Sha256};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::rc::Rc;
-use storescope::Analysis;
-use storescope::broker::RecoveryOptions;
-use storescope::capsule::open::Capsule;
-use storescope::input;
-use storescope::language::Language;
-use storescope::model::Fact;
-use storescope::planner::assessment::AssessmentScope;
-use storescope::report::{Format, ReportOptions, report};
-use storescope::store::{Store, StorePath};
+use storescope_bytes::store::{Store, StorePath};
+use storescope_engine::Analysis;
+use storescope_engine::input;
+use storescope_engine::planner::assessment::AssessmentScope;
+use storescope_language::Language;
+use storescope_model::Fact;
+use storescope_model::broker::RecoveryOptions;
+use storescope_view::capsule::open::Capsule;
+use storescope_view::report::{Format, ReportOptions, report};
 
 /// The minimum length of a searched byte string. Shorter ones occur in any text by chance.
 const SHORTEST: usize = 6;
@@ -210,7 +210,7 @@ fn all_reports(store: StoreFiles, name: &str, asked: &RecoveryOptions) -> Option
 
 /// Returns true for names that the broker defines itself.
 fn is_own(name: &str) -> bool {
-    storescope::model::replay::reserved_names::is_broker_defined_path(name) || name == "%SYS%"
+    storescope_model::replay::reserved_names::is_broker_defined_path(name) || name == "%SYS%"
 }
 
 /// Replaces each message's body, topic and properties, and recomputes its checksum. Every fifth

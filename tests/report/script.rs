@@ -7,12 +7,12 @@ use std::fs::{self, File};
 use std::os::unix::fs::{MetadataExt, PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
-use storescope::decode::properties::properties;
-use storescope::language::Language;
-use storescope::model::edit::Edit;
-use storescope::model::result::plan::{Plan, Repair};
-use storescope::report;
-use storescope::store::StorePath;
+use storescope_bytes::decode::properties::properties;
+use storescope_bytes::store::StorePath;
+use storescope_language::Language;
+use storescope_model::edit::Edit;
+use storescope_model::result::plan::{Plan, Repair};
+use storescope_view::report;
 
 fn kafka(name: &str) -> Scratch {
     let mut store = incident(&format!("kafka-{name}")).with("--broker kafka-4.1.1");

@@ -6,8 +6,8 @@ use crate::support::scratch::{Scratch, run, stdout};
 use sha2::{Digest, Sha256};
 use std::fs;
 use std::path::{Path, PathBuf};
-use storescope::input;
-use storescope::store::disk;
+use storescope_bytes::store::disk;
+use storescope_engine::input;
 
 fn capsule(store: &Scratch, command: &str) -> PathBuf {
     let file = store.folder.path().join("case.zip");
@@ -50,7 +50,7 @@ fn no_host_name_is_in_a_redacted_report_or_capsule() {
             .map(|file| written(&store, "report", file))
             .to_vec();
         let opened = open(&capsule(&store, "capsule"));
-        let evidence = storescope::evidence::Evidence::from_capsule_if_options_match(
+        let evidence = storescope_model::evidence::Evidence::from_capsule_if_options_match(
             &opened.store,
             &Default::default(),
         );
@@ -147,7 +147,7 @@ fn a_capsule_of_a_large_store_hashes_trailing_zeros_only_on_request() {
             .iter()
             .rposition(|byte| *byte != 0)
             .map_or(0, |last| last + 1);
-        let checksum = storescope::decode::hex(&Sha256::digest(&bytes[..length]));
+        let checksum = storescope_bytes::decode::hex(&Sha256::digest(&bytes[..length]));
         assert_eq!(
             (file.sha256, file.data),
             (None, Some((length as u64, checksum)))

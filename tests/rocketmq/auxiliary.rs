@@ -7,21 +7,20 @@ use crate::support::case::{Case, LayoutCase, StoreFiles};
 use crate::support::checks::{self, assert_found, kinds};
 use crate::support::{auxiliary, case, recovery_options, store_of};
 use std::collections::BTreeSet;
-use storescope::broker::{BrowseContext, RecoveryOptions};
-use storescope::contents::rows::{PullRequest, RecoveredLogState};
-use storescope::decode::fields::{FieldTree, Value};
-use storescope::input;
-use storescope::language::Language;
-use storescope::language::keys;
-use storescope::model::Fact;
-use storescope::model::replay::trace::StoreSnapshotPoint;
-use storescope::model::result::outcome::{EndKind, Fate};
-use storescope::model::{Finding, Location, Outcome, Severity};
-use storescope::operations;
-use storescope::rocketmq;
-use storescope::rocketmq::options;
-use storescope::store::StorePath;
-use storescope::view_model::text;
+use storescope_bytes::decode::fields::{FieldTree, Value};
+use storescope_bytes::store::StorePath;
+use storescope_engine::input;
+use storescope_engine::operations;
+use storescope_language::Language;
+use storescope_language::keys;
+use storescope_model::Fact;
+use storescope_model::broker::{BrowseContext, RecoveryOptions};
+use storescope_model::contents::rows::{PullRequest, RecoveredLogState};
+use storescope_model::replay::trace::StoreSnapshotPoint;
+use storescope_model::result::outcome::{EndKind, Fate};
+use storescope_model::{Finding, Location, Outcome, Severity};
+use storescope_rocketmq::options;
+use storescope_view::text;
 
 /// Modifies a cleanly shut down store, and recovers it.
 fn recover_modified(change: impl FnOnce(&mut StoreFiles)) -> Outcome {
@@ -134,7 +133,9 @@ fn queues_in_rocksdb_are_neither_lost_nor_rebuilt_as_files() {
     // The commit log is still simulated.
     let whole = recover_modified(|_| {});
     let end = |outcome: &Outcome| {
-        let mark = outcome.marks.get(&rocketmq::startup::PROCESS_OFFSET);
+        let mark = outcome
+            .marks
+            .get(&storescope_rocketmq::startup::PROCESS_OFFSET);
         mark.and_then(|moved| moved.after)
     };
     assert_eq!(end(&outcome), end(&whole));
@@ -166,7 +167,7 @@ fn a_batch_topic_gets_no_ordinary_consume_queue() {
     let finding = finding_with_id(&outcome, "beside-batch-queues");
     assert_eq!(finding.facts.get("units"), Some(&Fact::Int(2)));
     assert_eq!(finding.facts.get("messages"), Some(&Fact::Int(7)));
-    let path = |file: &&storescope::model::result::outcome::FileFate| {
+    let path = |file: &&storescope_model::result::outcome::FileFate| {
         file.path.as_str().starts_with("consumequeue/TopicA/")
     };
     assert_eq!(outcome.files.iter().find(path), None);
@@ -272,12 +273,12 @@ fn the_log_of_an_alternative_layout_ends_where_the_real_broker_ends_it() {
         let mark = |mark| outcome.marks.get(&mark).and_then(|moved| moved.after);
         let of_broker = |name: &str| form.about[name].as_i64();
         assert_eq!(
-            mark(rocketmq::startup::PROCESS_OFFSET),
+            mark(storescope_rocketmq::startup::PROCESS_OFFSET),
             of_broker("maxOffset"),
             "{kind}"
         );
         assert_eq!(
-            mark(rocketmq::startup::MIN_OFFSET),
+            mark(storescope_rocketmq::startup::MIN_OFFSET),
             of_broker("minOffset"),
             "{kind}"
         );
@@ -296,7 +297,9 @@ fn the_log_of_an_alternative_layout_ends_where_the_real_broker_ends_it() {
 fn queues_in_rocksdb_are_rebuilt_from_the_log() {
     let (form, outcome) = form("rocksdb", |_| {});
     assert!(!outcome.is_limited(), "{:#?}", outcome.findings);
-    let mark = outcome.marks.get(&rocketmq::startup::PROCESS_OFFSET);
+    let mark = outcome
+        .marks
+        .get(&storescope_rocketmq::startup::PROCESS_OFFSET);
     let end = mark.and_then(|moved| moved.after);
     assert_eq!(end, form.about["maxOffset"].as_i64());
     assert_eq!(outcome.counts.queue_entries_rebuilt, 60);
@@ -307,7 +310,7 @@ fn extension_files_and_a_copy_in_rocksdb_limit_nothing() {
     for kind in ["extension", "rocksdb-too"] {
         let (form, outcome) = form(kind, |_| {});
         assert_eq!(outcome.limits().count(), 0, "{:#?}", outcome.findings);
-        let end = outcome.marks[&rocketmq::startup::PROCESS_OFFSET].after;
+        let end = outcome.marks[&storescope_rocketmq::startup::PROCESS_OFFSET].after;
         assert_eq!(end, form.about["maxOffset"].as_i64(), "{kind}");
     }
 }

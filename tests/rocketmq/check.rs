@@ -7,8 +7,8 @@ use crate::support::checks::*;
 use crate::support::texts::shows_with;
 use crate::support::{auxiliary, case, case_of, cases, recovery_options};
 use std::collections::BTreeSet;
-use storescope::facts;
-use storescope::model::Severity;
+use storescope_model::Severity;
+use storescope_model::facts;
 
 #[test]
 fn a_store_that_was_stopped_and_not_touched_has_no_finding_above_info() {

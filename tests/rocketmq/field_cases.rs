@@ -6,16 +6,16 @@ use crate::support::case::Case;
 use crate::support::{cases, recover, recovery_options, store_of};
 use serde_json::Value;
 use std::collections::BTreeSet;
-use storescope::broker::BrowseContext;
-use storescope::contents::filter::{Filter, TextPattern};
-use storescope::contents::rows::{KeyQuery, MessageRow, RecoveredLogState, ScanPosition};
-use storescope::input;
-use storescope::model::Fact;
-use storescope::model::replay::trace::StoreSnapshotPoint;
-use storescope::model::result::outcome::{Amount, EndKind};
-use storescope::model::{Outcome, Severity};
-use storescope::operations;
-use storescope::store::Store;
+use storescope_bytes::store::Store;
+use storescope_engine::input;
+use storescope_engine::operations;
+use storescope_model::Fact;
+use storescope_model::broker::BrowseContext;
+use storescope_model::contents::filter::{Filter, TextPattern};
+use storescope_model::contents::rows::{KeyQuery, MessageRow, RecoveredLogState, ScanPosition};
+use storescope_model::replay::trace::StoreSnapshotPoint;
+use storescope_model::result::outcome::{Amount, EndKind};
+use storescope_model::{Outcome, Severity};
 
 /// The offset of the commit log end.
 const END: i64 = 31_112;

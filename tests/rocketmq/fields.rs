@@ -4,11 +4,11 @@
 use crate::support::case::Case;
 use crate::support::{case, cases, parallel_map, recovery_options, store_of};
 use serde_json::Value as Json;
-use storescope::broker::RecoveryOptions;
-use storescope::decode::fields::{FieldTree, Value};
-use storescope::input;
-use storescope::model::Location;
-use storescope::store::{Store, StorePath};
+use storescope_bytes::decode::fields::{FieldTree, Value};
+use storescope_bytes::store::{Store, StorePath};
+use storescope_engine::input;
+use storescope_model::Location;
+use storescope_model::broker::RecoveryOptions;
 
 fn tree(store: &Store, asked: &RecoveryOptions, path: &str, at: u64) -> FieldTree {
     input::model_for(store, asked)

@@ -6,14 +6,14 @@ use crate::support::case::Case;
 use crate::support::{case_of, cases, recovery_options, shared_outcome, store_of};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
-use storescope::input;
-use storescope::language::Language;
-use storescope::model::Fact;
-use storescope::model::versions::release::ReleaseRuleSet as _;
-use storescope::model::{Change, Finding, Outcome};
-use storescope::rocketmq::format::message::{Transaction, transaction};
-use storescope::rocketmq::release::SupportedRelease;
-use storescope::store::Store;
+use storescope_bytes::store::Store;
+use storescope_engine::input;
+use storescope_language::Language;
+use storescope_model::Fact;
+use storescope_model::versions::release::ReleaseRuleSet as _;
+use storescope_model::{Change, Finding, Outcome};
+use storescope_rocketmq::format::message::{Transaction, transaction};
+use storescope_rocketmq::release::SupportedRelease;
 
 /// The hazards that mean that a message in the log is in no queue.
 const IN_NO_QUEUE: [&str; 6] = [
@@ -193,7 +193,7 @@ fn a_queue_offset_that_the_real_broker_reuses_is_reported() {
             continue;
         }
         let start = recover_case(case);
-        if start.ours.end.kind != storescope::model::result::outcome::EndKind::Started {
+        if start.ours.end.kind != storescope_model::result::outcome::EndKind::Started {
             continue;
         }
         let table = start.ready("topicQueueTable");

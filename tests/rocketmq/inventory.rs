@@ -4,8 +4,8 @@
 use crate::support::{case_of, recover, recovery_options, root, store_of};
 use std::fs;
 use std::rc::Rc;
-use storescope::input::read_conf_with_broker;
-use storescope::store::StorePath;
+use storescope_bytes::store::StorePath;
+use storescope_engine::input::read_conf_with_broker;
 use walkdir::WalkDir;
 
 /// Returns the limits of an intact store with these further settings and files.

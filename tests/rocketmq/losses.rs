@@ -13,10 +13,10 @@ use serde_json::Value;
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
-use storescope::decode::crc::rocketmq_crc32;
-use storescope::model::result::losses::Loss;
-use storescope::operations;
-use storescope::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_bytes::decode::crc::rocketmq_crc32;
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_engine::operations;
+use storescope_model::result::losses::Loss;
 
 /// A message's topic, queue and offset.
 type Name = (String, i64, i64);

@@ -4,9 +4,9 @@
 use crate::support::{case, losses, store_of};
 use std::cell::Cell;
 use std::rc::Rc;
-use storescope::broker::RecoveryOptions;
-use storescope::rocketmq::format::consume_queue::Unit;
-use storescope::store::{ReadAt, ReadError, StorePath};
+use storescope_bytes::store::{ReadAt, ReadError, StorePath};
+use storescope_model::broker::RecoveryOptions;
+use storescope_rocketmq::format::consume_queue::Unit;
 
 /// A sparse queue file that reports its holes.
 struct Sparse {

@@ -7,13 +7,13 @@ use crate::support::{
     assert_none, case_of, parallel_map, recover_with_state, recovery_options, store_of,
 };
 use serde_json::Value;
-use storescope::broker::{RecoveryOptions, RecoveryResult};
-use storescope::contents::consumer_offsets::ConsumerOffsets;
-use storescope::contents::epochs::Epochs;
-use storescope::contents::node_pair::{NodePairComparison, SlaveTruncationAction};
-use storescope::model::result::outcome::Outcome;
-use storescope::model::{Fact, Finding};
-use storescope::operations;
+use storescope_engine::operations;
+use storescope_model::broker::{RecoveryOptions, RecoveryResult};
+use storescope_model::contents::consumer_offsets::ConsumerOffsets;
+use storescope_model::contents::epochs::Epochs;
+use storescope_model::contents::node_pair::{NodePairComparison, SlaveTruncationAction};
+use storescope_model::result::outcome::Outcome;
+use storescope_model::{Fact, Finding};
 
 /// `MEMBERS=FOLDER` selects newly recorded goldens, such as `FOLDER/5.1.4.jsonl.gz`.
 fn goldens() -> Vec<(&'static str, Value)> {

@@ -7,7 +7,7 @@ use crate::support::{
     recover_with_state, recovery_options, store_of, store_with_varied_threads,
 };
 use serde_json::Value;
-use storescope::model::result::outcome::{EndKind, Outcome, StartupEnd};
+use storescope_model::result::outcome::{EndKind, Outcome, StartupEnd};
 
 /// The number of cases that storescope may exclude from the comparison by reporting a corrupt
 /// RocksDB table.
@@ -40,7 +40,7 @@ fn dump_disagreement(case: &Case) -> Option<String> {
     let want = Value::from(case.dump()?);
     let mut got = Vec::new();
     let (store, asked) = (store_of(case.store()), recovery_options(case));
-    storescope::rocketmq::contents::messages::dump(&store, &asked, |line| got.push(line)).unwrap();
+    storescope_rocketmq::contents::messages::dump(&store, &asked, |line| got.push(line)).unwrap();
     compare::difference(&want, &Value::from(got), "line")
 }
 

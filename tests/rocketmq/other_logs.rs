@@ -8,11 +8,11 @@ use crate::support::{
     recover_with_state, recovery_options, root, store_of,
 };
 use std::collections::BTreeSet;
-use storescope::input;
-use storescope::language::Language;
-use storescope::model::replay::sub_steps::RunOfMessages;
-use storescope::model::result::outcome::EndKind;
-use storescope::rocketmq::contents::messages;
+use storescope_engine::input;
+use storescope_language::Language;
+use storescope_model::replay::sub_steps::RunOfMessages;
+use storescope_model::result::outcome::EndKind;
+use storescope_rocketmq::contents::messages;
 
 /// Returns a 5.3.3 node that was killed, without any other damage.
 fn killed() -> Case {

@@ -6,9 +6,9 @@ use crate::support::sampling::sample;
 use crate::support::{
     assert_none, case, cases_of_all_layouts, parallel_map, recover, recovery_options, store_of,
 };
-use storescope::language::Language;
-use storescope::model::{Finding, Outcome, Severity};
-use storescope::rocketmq::startup::PROCESS_OFFSET;
+use storescope_language::Language;
+use storescope_model::{Finding, Outcome, Severity};
+use storescope_rocketmq::startup::PROCESS_OFFSET;
 
 fn is_log(dir: &str) -> bool {
     dir == "commitlog" || dir.starts_with("dledger-") && dir.ends_with("/data")

@@ -7,13 +7,13 @@ use crate::support::plans::{self, plans_of, remedies, steps};
 use crate::support::texts::shows;
 use crate::support::{case, case_of, recovery_options, store_of};
 use std::collections::BTreeSet;
-use storescope::language::Language;
-use storescope::model::Severity;
-use storescope::model::edit::{self, Edit};
-use storescope::model::result::plan::{NEVER_READY, Plan};
-use storescope::operations;
-use storescope::store::StorePath;
-use storescope::view_model::results::plans as words;
+use storescope_bytes::store::StorePath;
+use storescope_engine::operations;
+use storescope_language::Language;
+use storescope_model::Severity;
+use storescope_model::edit::{self, Edit};
+use storescope_model::result::plan::{NEVER_READY, Plan};
+use storescope_view::results::plans as words;
 
 fn best_and_plain(case: &Case) -> (Plan, Plan) {
     plans::best_and_plain(&store_of(case.store()), &recovery_options(case))
@@ -75,7 +75,8 @@ fn the_optional_rebuild_keeps_the_queues_that_retention_has_emptied() {
     files.files.retain(|path, _| !is_old_log(path));
     let store = store_of(files);
     let started = operations::recover(&store, &asked, false, &mut |_| {}).unwrap();
-    let repairs = storescope::planner::plans::available_repairs(&store, &started, &asked).unwrap();
+    let repairs =
+        storescope_engine::planner::plans::available_repairs(&store, &started, &asked).unwrap();
     let rebuild = repairs.last().unwrap();
     assert_eq!(rebuild.id, "queues-except-idle");
     let copy = edit::apply(&store, &rebuild.edits).unwrap();

@@ -14,13 +14,13 @@ use crate::support::{
 use serde_json::Value as Json;
 use std::collections::{BTreeMap, HashSet};
 use std::ops::Range;
-use storescope::input;
-use storescope::model::Phase;
-use storescope::model::replay::map::{LaneKind, StoreMap, StoreStateAtStep};
-use storescope::model::replay::sub_steps::RunOfMessages;
-use storescope::model::replay::trace::{Change, LaneEnd, LaneMove, Step};
-use storescope::model::result::outcome::{Fate, Outcome};
-use storescope::rocketmq::startup::PROCESS_OFFSET;
+use storescope_engine::input;
+use storescope_model::Phase;
+use storescope_model::replay::map::{LaneKind, StoreMap, StoreStateAtStep};
+use storescope_model::replay::sub_steps::RunOfMessages;
+use storescope_model::replay::trace::{Change, LaneEnd, LaneMove, Step};
+use storescope_model::result::outcome::{Fate, Outcome};
+use storescope_rocketmq::startup::PROCESS_OFFSET;
 
 /// The state of the files, lanes, log and marks as plain values that can be compared.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -252,7 +252,7 @@ fn lane<'m>(
     now: &'m StoreStateAtStep,
     kind: LaneKind,
     name: &str,
-) -> Option<&'m storescope::model::replay::map::LaneState> {
+) -> Option<&'m storescope_model::replay::map::LaneState> {
     now.lanes
         .iter()
         .find(|now| now.lane.kind == kind && now.lane.name == name)

@@ -5,8 +5,8 @@ use crate::support::case::Case;
 use crate::support::checks::{check, kinds};
 use crate::support::plans::{best_and_plain, remedies};
 use crate::support::{recover, recovery_options, root, store_of};
-use storescope::model::Outcome;
-use storescope::model::result::outcome::Fate;
+use storescope_model::Outcome;
+use storescope_model::result::outcome::Fate;
 
 fn case(label: &str) -> Case {
     Case::open(&root().join("tests/cases/rocketmq/queue_forms").join(label))

@@ -9,9 +9,9 @@ use serde_json::Value;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
-use storescope::broker::RecoveryOptions;
-use storescope::model::{Finding, Severity};
-use storescope::store::{DiskUsage, MemoryFileWithMtime, Store, StorePath};
+use storescope_bytes::store::{DiskUsage, MemoryFileWithMtime, Store, StorePath};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::{Finding, Severity};
 
 /// `CLEAN_UP=FOLDER` selects newly recorded goldens, such as `FOLDER/4.9.3.jsonl.gz`.
 fn goldens() -> Vec<(&'static str, Value)> {

@@ -10,11 +10,11 @@ use std::ops::Range;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc;
 use std::time::{Duration, Instant};
-use storescope::broker::RecoveryOptions;
-use storescope::input;
-use storescope::model::Location;
-use storescope::model::result::outcome::Outcome;
-use storescope::operations;
+use storescope_engine::input;
+use storescope_engine::operations;
+use storescope_model::Location;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::result::outcome::Outcome;
 
 /// Returns a crashed store with a few messages, and its recovery options.
 fn tiny() -> (StoreFiles, RecoveryOptions) {

@@ -6,10 +6,10 @@ use crate::support::{assert_none, parallel_map, root, store_of};
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 use std::path::{Path, PathBuf};
-use storescope::decode::hex;
-use storescope::rocksdb::write_ahead::WalRecoveryMode;
-use storescope::rocksdb::{ColumnFamily, Database, DatabaseError, OpenOptions};
-use storescope::store::StorePath;
+use storescope_bytes::decode::hex;
+use storescope_bytes::store::StorePath;
+use storescope_rocksdb::write_ahead::WalRecoveryMode;
+use storescope_rocksdb::{ColumnFamily, Database, DatabaseError, OpenOptions};
 
 /// `DATABASES=FOLDER` selects newly recorded databases.
 fn folder() -> PathBuf {

@@ -7,8 +7,9 @@ use crate::support::{
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
-use storescope::model::Outcome;
-use storescope::rocketmq::{self, release::Release, rules};
+use storescope_model::Outcome;
+use storescope_rocketmq::release::Release;
+use storescope_rocketmq::rules;
 
 /// Returns the cases and the rules that fire in each. They are computed once and shared.
 fn firing() -> &'static (Vec<Case>, Vec<BTreeSet<String>>) {
@@ -36,7 +37,7 @@ fn rules_in(outcome: &Outcome) -> BTreeSet<String> {
 fn difference_without(case: &Case, rule: &str) -> Option<String> {
     let release = Release::parse(&case.release).unwrap();
     let store = store_of(case.store());
-    let outcome = rocketmq::analysis::simulate_startup(
+    let outcome = storescope_rocketmq::analysis::simulate_startup(
         &store,
         &recovery_options(case),
         release,

@@ -9,11 +9,11 @@ use rayon::prelude::*;
 use serde_json::{Value, json};
 use std::cell::Cell;
 use std::rc::Rc;
-use storescope::broker::{RecoveryOptions, RecoveryResult};
-use storescope::input;
-use storescope::operations;
-use storescope::store::stripes::{RecordTotals, ScanTask, StripeResults, TotalsKind};
-use storescope::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_bytes::store::stripes::{RecordTotals, ScanTask, StripeResults, TotalsKind};
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_engine::input;
+use storescope_engine::operations;
+use storescope_model::broker::{RecoveryOptions, RecoveryResult};
 
 const LOG_BYTES: usize = 8 << 20;
 const QUEUE_BYTES: usize = 4000;

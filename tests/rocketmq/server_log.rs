@@ -1,8 +1,8 @@
 //! Matches the lines that a RocketMQ broker logged at its last startup with the simulated steps.
 
 use crate::support::{case, recover, recovery_options, store_of};
-use storescope::model::Outcome;
-use storescope::server_log::{LineMatch, compare_server_log};
+use storescope_model::Outcome;
+use storescope_model::server_log::{LineMatch, compare_server_log};
 
 /// Lines that the real 4.9.3 wrote for `clean-crc-middle-file`, after one line of an earlier
 /// startup.

@@ -6,13 +6,13 @@ use crate::support::case::{self, Case};
 use crate::support::{recover, recovery_options, root, store_of};
 use serde_json::Value;
 use std::rc::Rc;
-use storescope::input;
-use storescope::model::Fact;
-use storescope::model::result::check_report::CheckReport;
-use storescope::model::result::outcome::EndKind;
-use storescope::operations;
-use storescope::rocketmq::open::detect_version;
-use storescope::store::StorePath;
+use storescope_bytes::store::StorePath;
+use storescope_engine::input;
+use storescope_engine::operations;
+use storescope_model::Fact;
+use storescope_model::result::check_report::CheckReport;
+use storescope_model::result::outcome::EndKind;
+use storescope_rocketmq::open::detect_version;
 
 /// Recovers the case with a label such as `5.3.3/clean-lag`.
 fn recover_labelled(label: &str) -> RecoveredCase {

@@ -8,10 +8,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::PathBuf;
 use std::rc::Rc;
-use storescope::broker::RecoveryOptions;
-use storescope::input;
-use storescope::model::Outcome;
-use storescope::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_engine::input;
+use storescope_model::Outcome;
+use storescope_model::broker::RecoveryOptions;
 
 const SLOT: u64 = 32;
 const SLOTS: u64 = 2 * 7 * 24 * 3600;
@@ -216,7 +216,7 @@ impl Deliveries {
             passed_by: (number("readTo") - number("queueMax")).max(0),
             ..Self::default()
         };
-        let end = outcome.marks[&storescope::rocketmq::startup::MAX_OFFSET].after;
+        let end = outcome.marks[&storescope_rocketmq::startup::MAX_OFFSET].after;
         let end = end.unwrap();
         let recalled: BTreeSet<&str> = messages
             .iter()

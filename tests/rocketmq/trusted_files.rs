@@ -7,12 +7,12 @@ use crate::store::reads::Worker;
 use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
-use storescope::Analysis;
-use storescope::model::Outcome;
-use storescope::model::result::plan::Plan;
-use storescope::protocol::{Answer, Question};
-use storescope::store::{ReadAt, ReadError, Store, StorePath};
 use storescope::types::AssessmentScope;
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_engine::Analysis;
+use storescope_model::Outcome;
+use storescope_model::result::plan::Plan;
+use storescope_view::protocol::{Answer, Question};
 
 const LOG_FILE_BYTES: u64 = 1 << 30;
 /// The number of delayed messages, and of transactions, in each log file.

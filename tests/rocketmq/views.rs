@@ -4,21 +4,21 @@
 use crate::support::{case, case_of, cases, parallel_map, recover, recovery_options, store_of};
 use serde_json::Value;
 use std::collections::BTreeSet;
-use storescope::broker::{BrowseContext, RecoveryOptions};
-use storescope::contents::filter::{Filter, RowCategory, TextPattern};
-use storescope::contents::rows::{
+use storescope_bytes::store::{Store, StorePath};
+use storescope_engine::input;
+use storescope_engine::operations::message_search::MessageSearch;
+use storescope_model::broker::{BrowseContext, RecoveryOptions};
+use storescope_model::contents::filter::{Filter, RowCategory, TextPattern};
+use storescope_model::contents::rows::{
     KeyQuery, MessageRow, PullRequest, RecoveredLogState, RowContent, RowFate,
 };
-use storescope::input;
-use storescope::model::replay::map::LaneKind;
-use storescope::model::replay::trace::StoreSnapshotPoint;
-use storescope::operations::message_search::MessageSearch;
-use storescope::store::{Store, StorePath};
+use storescope_model::replay::map::LaneKind;
+use storescope_model::replay::trace::StoreSnapshotPoint;
 
 fn dump(store: &Store) -> Vec<Value> {
     let mut lines = Vec::new();
     let asked = RecoveryOptions::default();
-    storescope::rocketmq::contents::messages::dump(store, &asked, |line| lines.push(line)).unwrap();
+    storescope_rocketmq::contents::messages::dump(store, &asked, |line| lines.push(line)).unwrap();
     lines
 }
 
@@ -231,7 +231,7 @@ fn truncated_and_corrupt_messages_are_marked() {
     assert_eq!(wrong[0].wrong[0].id, "body-crc");
 }
 
-fn settings(asked: &RecoveryOptions, outcome: &storescope::model::Outcome) -> RecoveryOptions {
+fn settings(asked: &RecoveryOptions, outcome: &storescope_model::Outcome) -> RecoveryOptions {
     RecoveryOptions {
         settings: outcome.options.settings_as_strings(),
         ..asked.clone()

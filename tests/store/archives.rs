@@ -7,15 +7,15 @@ use rawzip::CompressionMethod;
 use std::fs::{self, File};
 use std::io::{Seek, SeekFrom, Write};
 use std::rc::Rc;
-use storescope::analysis::nodes::open_nodes_and_summaries;
-use storescope::broker::{BadRequest, RecoveryOptions};
-use storescope::input::{self, OpenedStore};
-use storescope::language::Language;
-use storescope::model::Outcome;
-use storescope::model::result::outcome::EndKind;
-use storescope::operations;
-use storescope::store::archive::{self, ArchiveError, Limits, SkipReason};
-use storescope::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_bytes::store::archive::{self, ArchiveError, Limits, SkipReason};
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_engine::analysis::nodes::open_nodes_and_summaries;
+use storescope_engine::input::{self, OpenedStore};
+use storescope_engine::operations;
+use storescope_language::Language;
+use storescope_model::Outcome;
+use storescope_model::broker::{BadRequest, RecoveryOptions};
+use storescope_model::result::outcome::EndKind;
 
 pub fn recovered(opened: &OpenedStore, asked: &RecoveryOptions) -> Outcome {
     let recovered = operations::recover(&opened.store, asked, true, &mut |_| {});

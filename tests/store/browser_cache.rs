@@ -7,7 +7,7 @@ use block_cache::{BlockCache, BlockSource, should_cache};
 use std::cell::{Cell, RefCell};
 use std::ops::Range;
 use std::rc::Rc;
-use storescope::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
 
 /// Counts its calls.
 struct Source(Rc<Cell<u64>>);

@@ -7,8 +7,8 @@ use crate::support::incidents::{LOG, incident, overwrite};
 use std::fs::{self, File};
 use std::io::{BufWriter, Write};
 use std::path::Path;
-use storescope::Analysis;
-use storescope::store::disk;
+use storescope_bytes::store::disk;
+use storescope_engine::Analysis;
 
 const LOG_MIB: u64 = 128;
 pub const QUEUES: u64 = 8;

@@ -10,14 +10,14 @@ use std::path::Path;
 use std::rc::Rc;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use storescope::broker::RecoveryOptions;
-use storescope::contents::log_records::WindowRequest;
-use storescope::model::replay::trace::StoreSnapshotPoint;
-use storescope::protocol::{Answer, Question, Request, Response};
-use storescope::store::stripes::{ScanTask, ScanThreadPool, StripeResults};
-use storescope::store::{ReadAt, ReadError, Store, disk};
-use storescope::worker::RequestHandler;
-use storescope::worker::WorkerHost;
+use storescope_bytes::store::stripes::{ScanTask, ScanThreadPool, StripeResults};
+use storescope_bytes::store::{ReadAt, ReadError, Store, disk};
+use storescope_engine::worker::RequestHandler;
+use storescope_engine::worker::WorkerHost;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::contents::log_records::WindowRequest;
+use storescope_model::replay::trace::StoreSnapshotPoint;
+use storescope_view::protocol::{Answer, Question, Request, Response};
 
 const MIB: u64 = 1 << 20;
 /// 2026-12-25T23:30Z, shortly after the stores were written.
@@ -203,9 +203,9 @@ fn the_timeline_comes_before_the_unused_space_is_read_and_that_is_read_once() {
     }
     other.recover();
     assert!(other.bytes_read() <= 200 * MIB);
-    let path = storescope::store::StorePath::new("checkpoint");
+    let path = storescope_bytes::store::StorePath::new("checkpoint");
     let asked = RecoveryOptions {
-        edits: vec![storescope::model::edit::Edit::Delete { path }],
+        edits: vec![storescope_model::edit::Edit::Delete { path }],
         ..RecoveryOptions::default()
     };
     worker.send(Request::Recover { asked });

@@ -1,16 +1,16 @@
 //! The advice and the evidence for a store, as the command line and the page get them.
 
-use storescope::Analysis;
-use storescope::broker::RecoveryOptions;
-use storescope::evidence::Evidence;
-use storescope::input::OpenedStore;
-use storescope::language::Language;
-use storescope::model::Outcome;
-use storescope::model::result::plan::Plan;
-use storescope::planner::assessment::AssessmentScope;
-use storescope::store::Store;
-use storescope::view_model::advice::sentence;
-use storescope::view_model::text;
+use storescope_bytes::store::Store;
+use storescope_engine::Analysis;
+use storescope_engine::input::OpenedStore;
+use storescope_engine::planner::assessment::AssessmentScope;
+use storescope_language::Language;
+use storescope_model::Outcome;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::evidence::Evidence;
+use storescope_model::result::plan::Plan;
+use storescope_view::advice::sentence;
+use storescope_view::text;
 
 /// Returns the analysis of a store that needs no opening.
 pub fn analysis_of(store: &Store, asked: &RecoveryOptions) -> Analysis {

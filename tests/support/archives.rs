@@ -4,7 +4,7 @@ use super::case::StoreFiles;
 use rawzip::{CompressionMethod, ZipArchiveWriter, path::EntryPath};
 use std::io::Write;
 use std::rc::Rc;
-use storescope::store::{Store, StorePath};
+use storescope_bytes::store::{Store, StorePath};
 
 /// The name and contents of an archive entry. A directory has no contents.
 pub type Entry<'e> = (&'e str, Option<&'e [u8]>);

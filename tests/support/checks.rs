@@ -3,12 +3,12 @@
 use super::case::StoreFiles;
 use super::{case, recovery_options, store_of};
 use std::collections::BTreeSet;
-use storescope::broker::RecoveryOptions;
-use storescope::language::Language;
-use storescope::model::result::check_report::CheckReport;
-use storescope::model::{Finding, Severity};
-use storescope::operations;
-use storescope::view_model::text;
+use storescope_engine::operations;
+use storescope_language::Language;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::result::check_report::CheckReport;
+use storescope_model::{Finding, Severity};
+use storescope_view::text;
 
 pub const LOG: &str = "commitlog/00000000000000000000";
 pub const LAST_LOG: &str = "commitlog/00000000000000065536";

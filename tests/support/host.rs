@@ -2,8 +2,8 @@
 //! either. Both are derived from the file's name, so they are the same in every run.
 
 use std::sync::Arc;
-use storescope::store::stripes::{ScanTask, ScanThreadPool, StripeResults};
-use storescope::store::{ReadAt, ReadError};
+use storescope_bytes::store::stripes::{ScanTask, ScanThreadPool, StripeResults};
+use storescope_bytes::store::{ReadAt, ReadError};
 
 /// A file in memory with an arbitrary block size and thread count.
 #[derive(Clone)]

@@ -8,12 +8,12 @@ use super::{compare, parallel_map, store_of};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
-use storescope::broker::RecoveryOptions;
-use storescope::kafka::release;
-use storescope::model::Outcome;
-use storescope::model::versions::release::ReleaseRuleSet as _;
-use storescope::operations;
-use storescope::store::Store;
+use storescope_bytes::store::Store;
+use storescope_engine::operations;
+use storescope_kafka::release;
+use storescope_model::Outcome;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::versions::release::ReleaseRuleSet as _;
 
 /// The versions for which every scenario is recorded.
 pub const RELEASES: [&str; 5] = ["0.8.2.2", "0.10.2.2", "2.8.2", "3.9.2", "4.4.0"];

@@ -1,14 +1,14 @@
 //! Lists the lost messages of a store, and checks that the verdict reports the same number.
 
 use super::recover;
-use storescope::broker::RecoveryOptions;
-use storescope::language::{Language, numbers};
-use storescope::model::Outcome;
-use storescope::model::result::losses::Loss;
-use storescope::model::result::outcome::EndKind;
-use storescope::operations;
-use storescope::store::Store;
-use storescope::view_model::text;
+use storescope_bytes::store::Store;
+use storescope_engine::operations;
+use storescope_language::{Language, numbers};
+use storescope_model::Outcome;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::result::losses::Loss;
+use storescope_model::result::outcome::EndKind;
+use storescope_view::text;
 
 /// Returns every lost message. Panics if one is listed twice, or if the headline or a tile has
 /// another count.

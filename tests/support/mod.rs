@@ -37,10 +37,10 @@ use rayon::prelude::*;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::sync::{LazyLock, Mutex};
-use storescope::broker::{RecoveryOptions, RecoveryResult};
-use storescope::model::result::outcome::{Ledger, Outcome};
-use storescope::operations;
-use storescope::store::{Store, StorePath};
+use storescope_bytes::store::{Store, StorePath};
+use storescope_engine::operations;
+use storescope_model::broker::{RecoveryOptions, RecoveryResult};
+use storescope_model::result::outcome::{Ledger, Outcome};
 
 /// The tests use the program's allocator, with which their thousands of recoveries take less time.
 #[global_allocator]

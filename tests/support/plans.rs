@@ -1,11 +1,11 @@
 //! Helpers to compute and inspect repair plans.
 
 use super::advice::analysis_of;
-use storescope::broker::RecoveryOptions;
-use storescope::model::edit::Edit;
-use storescope::model::result::plan::Plan;
-use storescope::planner::assessment::AssessmentScope;
-use storescope::store::Store;
+use storescope_bytes::store::Store;
+use storescope_engine::planner::assessment::AssessmentScope;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::edit::Edit;
+use storescope_model::result::plan::Plan;
 
 /// Returns the plans for a store, best first.
 pub fn plans_of(store: &Store, asked: &RecoveryOptions) -> Vec<Plan> {

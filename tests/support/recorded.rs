@@ -6,8 +6,8 @@ use super::scratch::cases;
 use super::{cases_of_all_layouts, recovery_options, store_of};
 use std::collections::BTreeSet;
 use std::{fs, path::Path};
-use storescope::Analysis;
-use storescope::broker::RecoveryOptions;
+use storescope_engine::Analysis;
+use storescope_model::broker::RecoveryOptions;
 
 /// The folders of `tests/cases` that hold stores of complete brokers.
 const STORE_FOLDERS: [&str; 7] = [

@@ -5,9 +5,9 @@ use std::fs::{self, File};
 use std::io::{BufReader, Read};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
-use storescope::Analysis;
-use storescope::broker::RecoveryOptions;
-use storescope::store::{DiskUsage, Store, disk};
+use storescope_bytes::store::{DiskUsage, Store, disk};
+use storescope_engine::Analysis;
+use storescope_model::broker::RecoveryOptions;
 use tempfile::TempDir;
 use walkdir::WalkDir;
 

@@ -1,8 +1,8 @@
 //! Finds a text in printed output by its key, so that tests of behaviour do not depend on the
 //! wording.
 
-use storescope::language::Language;
-use storescope::model::Facts;
+use storescope_language::Language;
+use storescope_model::Facts;
 
 /// Returns true if `output` contains the English text `key`, with any values in its slots.
 pub fn shows(output: &str, key: &str) -> bool {

@@ -4,9 +4,9 @@ use crate::support::advice::evidence_of;
 use crate::support::case::StoreFiles;
 use crate::support::kafka::KafkaCase;
 use crate::support::{case, kafka, recovery_options, store_of};
-use storescope::broker::RecoveryOptions;
-use storescope::language::Language;
-use storescope::view_model::summary::summary;
+use storescope_language::Language;
+use storescope_model::broker::RecoveryOptions;
+use storescope_view::summary::summary;
 
 /// A store without damage, and a log file in it.
 struct Log {

@@ -4,9 +4,9 @@
 use crate::support::{case_of, kafka, losses, recover, store_of};
 use serde_json::Value;
 use std::collections::BTreeMap;
-use storescope::broker::RecoveryOptions;
-use storescope::language::Language;
-use storescope::view_model::compare::designs::{
+use storescope_language::Language;
+use storescope_model::broker::RecoveryOptions;
+use storescope_view::compare::designs::{
     DesignComparisonColumn, DesignQuestion, FaultScenario, RELEASES,
 };
 

@@ -3,15 +3,15 @@
 use super::tracks::draw_result;
 use crate::support::kafka::KafkaCase;
 use crate::support::{self, kafka, parallel_map};
-use storescope::broker::RecoveryOptions;
-use storescope::contents::loss_map::LossMap;
-use storescope::language::Language;
-use storescope::operations;
-use storescope::store::Store;
-use storescope::view_model::diagram::data::DiagramData;
-use storescope::view_model::diagram::svg::Element;
-use storescope::view_model::diagram::{Diagram, DiagramInput};
-use storescope::view_model::layout::timeline::TimelineLayout;
+use storescope_bytes::store::Store;
+use storescope_engine::operations;
+use storescope_language::Language;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::contents::loss_map::LossMap;
+use storescope_view::diagram::data::DiagramData;
+use storescope_view::diagram::svg::Element;
+use storescope_view::diagram::{Diagram, DiagramInput};
+use storescope_view::layout::timeline::TimelineLayout;
 
 /// The width of the diagram in a window of 1280 pixels.
 const WIDTH: f64 = 890.0;

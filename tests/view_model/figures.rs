@@ -2,20 +2,21 @@
 //! `invariants` applies this to every store.
 
 use crate::support::advice::bare_evidence;
-use storescope::broker::salvage::ExportSelection;
-use storescope::contents::loss_map::LossMap;
-use storescope::contents::loss_table::{LostTopic, LostTopics};
-use storescope::evidence::Evidence;
-use storescope::language::{Language, Sentence};
-use storescope::model::result::losses::{Loss, LossCount};
-use storescope::model::result::plan::Plan;
-use storescope::model::{Facts, Outcome};
-use storescope::report::{Format, ReportOptions, report};
-use storescope::view_model::results::amounts::amounts;
-use storescope::view_model::results::{consumer_offsets, losses, plans, reconcile};
-use storescope::view_model::summary::happened::{shutdown_and_recovery, what_happened};
-use storescope::view_model::summary::{Summary, summary};
-use storescope::{Analysis, facts};
+use storescope_engine::Analysis;
+use storescope_language::{Language, Sentence};
+use storescope_model::broker::salvage::ExportSelection;
+use storescope_model::contents::loss_map::LossMap;
+use storescope_model::contents::loss_table::{LostTopic, LostTopics};
+use storescope_model::evidence::Evidence;
+use storescope_model::facts;
+use storescope_model::result::losses::{Loss, LossCount};
+use storescope_model::result::plan::Plan;
+use storescope_model::{Facts, Outcome};
+use storescope_view::report::{Format, ReportOptions, report};
+use storescope_view::results::amounts::amounts;
+use storescope_view::results::{consumer_offsets, losses, plans, reconcile};
+use storescope_view::summary::happened::{shutdown_and_recovery, what_happened};
+use storescope_view::summary::{Summary, summary};
 
 const ENGLISH: Language = Language::English;
 /// The headlines that give the number of lost user messages.

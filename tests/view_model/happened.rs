@@ -4,10 +4,10 @@
 use crate::support::kafka::KafkaCase;
 use crate::support::texts::shows;
 use crate::support::{case, kafka, recover, recovery_options, store_of};
-use storescope::language::{Language, numbers};
-use storescope::model::Outcome;
-use storescope::view_model::results::amounts::amounts;
-use storescope::view_model::summary::happened::what_happened;
+use storescope_language::{Language, numbers};
+use storescope_model::Outcome;
+use storescope_view::results::amounts::amounts;
+use storescope_view::summary::happened::what_happened;
 
 fn outcome_of(name: &str, without: &[&str]) -> Outcome {
     let case = case(name);

@@ -5,16 +5,17 @@ use crate::advice::invariants::analyse;
 use crate::support::scratch::{Scratch, cases};
 use rayon::prelude::*;
 use std::collections::BTreeSet;
-use storescope::evidence::Evidence;
-use storescope::language::{Language, Sentence, keys};
-use storescope::model::result::outcome::{AffectedMessageCount, ComparedVerdictField};
-use storescope::report::{self, Format, ReportOptions};
-use storescope::view_model::browse::inventory::{Inventory, KindState};
-use storescope::view_model::compare::side_by_side::describe_main_difference;
-use storescope::view_model::results::{consumer_offsets, losses, reconcile};
-use storescope::view_model::summary::summary;
-use storescope::view_model::text;
-use storescope::{Analysis, facts};
+use storescope_engine::Analysis;
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::evidence::Evidence;
+use storescope_model::facts;
+use storescope_model::result::outcome::{AffectedMessageCount, ComparedVerdictField};
+use storescope_view::browse::inventory::{Inventory, KindState};
+use storescope_view::compare::side_by_side::describe_main_difference;
+use storescope_view::report::{self, Format, ReportOptions};
+use storescope_view::results::{consumer_offsets, losses, reconcile};
+use storescope_view::summary::summary;
+use storescope_view::text;
 
 const SEVERAL_DAMAGES: &str = "advice/all_clear/rocketmq-several-damages";
 

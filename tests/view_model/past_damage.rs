@@ -3,11 +3,11 @@
 
 use crate::support::kafka::KafkaCase;
 use crate::support::{case, kafka, recover, recovery_options, store_of};
-use storescope::broker::RecoveryOptions;
-use storescope::contents::filter::{Filter, RowCategory};
-use storescope::contents::rows::{MessageRow, RecoveredLogState, RowContent};
-use storescope::operations::message_search::MessageSearch;
-use storescope::store::Store;
+use storescope_bytes::store::Store;
+use storescope_engine::operations::message_search::MessageSearch;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::contents::filter::{Filter, RowCategory};
+use storescope_model::contents::rows::{MessageRow, RecoveredLogState, RowContent};
 
 const LOG: &str = "commitlog/00000000000000000000";
 

@@ -12,21 +12,21 @@ use crate::view_model::missing_values::missing_value;
 use crate::view_model::tracks::{Page, elements, ensure, texts};
 use rayon::prelude::*;
 use std::collections::BTreeSet;
-use storescope::broker::RecoveryOptions;
-use storescope::evidence::Evidence;
-use storescope::evidence::aliases::Aliases;
-use storescope::language::Language;
-use storescope::model::result::plan::Plan;
-use storescope::planner::assessment::AssessmentScope;
-use storescope::report::{Format, ReportOptions, report};
-use storescope::view_model::Tone;
-use storescope::view_model::diagram::Diagram;
-use storescope::view_model::diagram::pin::Pins;
-use storescope::view_model::diagram::svg::{Element, text_width};
-use storescope::view_model::diagram::tracks::{self, TrackOptions};
-use storescope::view_model::results::groups::{ConsumerState, consumer_groups_under_plans};
-use storescope::view_model::summary::{Summary, summary};
-use storescope::{Analysis, input};
+use storescope_engine::planner::assessment::AssessmentScope;
+use storescope_engine::{Analysis, input};
+use storescope_language::Language;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::evidence::Evidence;
+use storescope_model::evidence::aliases::Aliases;
+use storescope_model::result::plan::Plan;
+use storescope_view::Tone;
+use storescope_view::diagram::Diagram;
+use storescope_view::diagram::pin::Pins;
+use storescope_view::diagram::svg::{Element, text_width};
+use storescope_view::diagram::tracks::{self, TrackOptions};
+use storescope_view::report::{Format, ReportOptions, report};
+use storescope_view::results::groups::{ConsumerState, consumer_groups_under_plans};
+use storescope_view::summary::{Summary, summary};
 
 const ENGLISH: Language = Language::English;
 
@@ -408,7 +408,7 @@ fn a_group_misses_the_lost_messages_that_it_has_not_consumed() {
     let groups = consumer_groups_under_plans(offsets, analysis.plans(&mut drop).unwrap());
     let mut unread = 0;
     let group = groups.iter().max_by_key(|group| group.missed()).unwrap();
-    let count = &mut |loss: storescope::model::result::losses::Loss| {
+    let count = &mut |loss: storescope_model::result::losses::Loss| {
         let is_unread = group.queues.iter().map(|it| it.progress).any(|row| {
             (&row.topic, row.queue_id) == (&loss.topic, loss.slot.queue_number())
                 && row

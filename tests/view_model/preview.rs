@@ -3,15 +3,15 @@
 use crate::support::kafka::KafkaCase;
 use crate::support::{assert_none, cases, kafka, parallel_map, recovery_options, store_of};
 use std::rc::Rc;
-use storescope::broker::RecoveryOptions;
-use storescope::input;
-use storescope::language::Language;
-use storescope::model::Outcome;
-use storescope::model::result::outcome::EndKind;
-use storescope::model::result::preview::{StartupPreview, preview_file_filter};
-use storescope::operations;
-use storescope::store::{Store, StorePath};
-use storescope::view_model::results::preview::sentences;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_engine::input;
+use storescope_engine::operations;
+use storescope_language::Language;
+use storescope_model::Outcome;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::result::outcome::EndKind;
+use storescope_model::result::preview::{StartupPreview, preview_file_filter};
+use storescope_view::results::preview::sentences;
 
 /// Compares both previews with the recovery: the one before the log is read, and the earlier one
 /// from the file listing.
@@ -46,7 +46,7 @@ fn listing_only(store: &Store) -> Store {
 /// Checks that each step of the preview is a step of the recovery, and that a predicted refusal
 /// happens.
 fn preview_mismatch(foreseen: &StartupPreview, outcome: &Outcome) -> Option<String> {
-    let alike = |told: &&storescope::model::Step| {
+    let alike = |told: &&storescope_model::Step| {
         let mut steps = outcome.trace.steps.iter();
         !steps.any(|step| step.rule == told.rule && step.facts == told.facts)
     };

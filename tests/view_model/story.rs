@@ -6,16 +6,16 @@ use crate::report::document::report_options;
 use crate::support::scratch::{Scratch, cases, stdout};
 use crate::view_model::tracks::{Page, elements, ensure, texts};
 use rayon::prelude::*;
-use storescope::contents::consumer_offsets::{GroupProgress, RetentionDeadline};
-use storescope::facts;
-use storescope::language::{Language, keys};
-use storescope::model::replay::rule::Phase;
-use storescope::model::{Fact, Finding, Severity};
-use storescope::report::{Format, ReportOptions, report};
-use storescope::view_model::diagram::tracks::axis;
-use storescope::view_model::layout::story::{Chapter, chapters, main_chapter};
-use storescope::view_model::results::groups::{ConsumerState, consumer_groups_under_plans};
-use storescope::view_model::summary::summary;
+use storescope_language::{Language, keys};
+use storescope_model::contents::consumer_offsets::{GroupProgress, RetentionDeadline};
+use storescope_model::facts;
+use storescope_model::replay::rule::Phase;
+use storescope_model::{Fact, Finding, Severity};
+use storescope_view::diagram::tracks::axis;
+use storescope_view::layout::story::{Chapter, chapters, main_chapter};
+use storescope_view::report::{Format, ReportOptions, report};
+use storescope_view::results::groups::{ConsumerState, consumer_groups_under_plans};
+use storescope_view::summary::summary;
 
 fn story(page: &Page<'_>) -> Vec<Chapter> {
     let input = page.input(Language::English);

@@ -4,14 +4,14 @@
 use crate::support::kafka::KafkaCase;
 use crate::support::sampling::sample;
 use crate::support::{self, kafka, parallel_map};
-use storescope::broker::RecoveryOptions;
-use storescope::language::{Language, Sentence};
-use storescope::model::Outcome;
-use storescope::model::result::advice::AdvisedAction;
-use storescope::model::result::plan::Plan;
-use storescope::store::Store;
-use storescope::view_model::Tone;
-use storescope::view_model::summary::{Summary, summary};
+use storescope_bytes::store::Store;
+use storescope_language::{Language, Sentence};
+use storescope_model::Outcome;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::plan::Plan;
+use storescope_view::Tone;
+use storescope_view::summary::{Summary, summary};
 
 /// Returns the outcome and the plans as the page receives them.
 fn assessed(store: &Store, asked: &RecoveryOptions) -> (Outcome, Vec<Plan>) {

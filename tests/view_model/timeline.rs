@@ -3,15 +3,15 @@
 use crate::support::incidents::incident;
 use crate::support::scratch::list;
 use std::collections::BTreeSet;
-use storescope::broker::RecoveryOptions;
-use storescope::model::Outcome;
-use storescope::planner::assessment::AssessmentScope;
-use storescope::view_model::common::steps::StepRow;
-use storescope::view_model::layout::animation::{self, Frame};
-use storescope::view_model::layout::replay::ReplayCache;
-use storescope::view_model::layout::story;
-use storescope::view_model::results::overview::Overview;
-use storescope::{Analysis, input};
+use storescope_engine::planner::assessment::AssessmentScope;
+use storescope_engine::{Analysis, input};
+use storescope_model::Outcome;
+use storescope_model::broker::RecoveryOptions;
+use storescope_view::common::steps::StepRow;
+use storescope_view::layout::animation::{self, Frame};
+use storescope_view::layout::replay::ReplayCache;
+use storescope_view::layout::story;
+use storescope_view::results::overview::Overview;
 
 fn recover(name: &str) -> (Outcome, Overview) {
     let store = incident(name);

@@ -10,21 +10,21 @@ use crate::support::texts::{shows, shows_with};
 use crate::support::{case, case_of, kafka, recovery_options, store_of};
 use std::collections::BTreeSet;
 use std::rc::Rc;
-use storescope::broker::{BrowseContext, RecoveryOptions};
-use storescope::contents::rows::{PullRequest, RecoveredLogState};
-use storescope::facts;
-use storescope::input;
-use storescope::language::Language;
-use storescope::model::Severity;
-use storescope::model::replay::trace::StoreSnapshotPoint;
-use storescope::model::result::outcome::{EndKind, Fate};
-use storescope::model::{Finding, Outcome};
-use storescope::operations;
-use storescope::store::{Store, StorePath};
-use storescope::view_model::advice;
-use storescope::view_model::browse::partitions;
-use storescope::view_model::common::steps;
-use storescope::view_model::{Tone, text};
+use storescope_bytes::store::{Store, StorePath};
+use storescope_engine::input;
+use storescope_engine::operations;
+use storescope_language::Language;
+use storescope_model::Severity;
+use storescope_model::broker::{BrowseContext, RecoveryOptions};
+use storescope_model::contents::rows::{PullRequest, RecoveredLogState};
+use storescope_model::facts;
+use storescope_model::replay::trace::StoreSnapshotPoint;
+use storescope_model::result::outcome::{EndKind, Fate};
+use storescope_model::{Finding, Outcome};
+use storescope_view::advice;
+use storescope_view::browse::partitions;
+use storescope_view::common::steps;
+use storescope_view::{Tone, text};
 
 /// Returns the verdict's headline and next step as plain text.
 fn headline_and_next_step(outcome: &Outcome, language: Language) -> (String, String) {
@@ -223,10 +223,7 @@ fn parts_that_were_not_provided_are_named_and_not_counted_as_losses() {
     let outcome = recover_modified("clean-crc-first-file", log_alone);
     let mut findings = outcome.findings.iter();
     let told = findings.find(|one| one.id == "stop-differs").unwrap();
-    assert_eq!(
-        told.facts.get("cut"),
-        Some(&storescope::model::Fact::Int(0))
-    );
+    assert_eq!(told.facts.get("cut"), Some(&storescope_model::Fact::Int(0)));
     let whole = recover_modified("clean-lag", |_| {});
     assert!(!whole.is_limited());
 }

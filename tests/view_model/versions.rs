@@ -1,10 +1,10 @@
 //! The headline of the comparison of versions.
 
 use crate::support::{case, recover, recovery_options, store_of};
-use storescope::language::Language;
-use storescope::model::Outcome;
-use storescope::view_model::compare::side_by_side::RecoveryComparison;
-use storescope::view_model::compare::versions::{distinct_results, headline};
+use storescope_language::Language;
+use storescope_model::Outcome;
+use storescope_view::compare::side_by_side::RecoveryComparison;
+use storescope_view::compare::versions::{distinct_results, headline};
 
 #[test]
 fn the_version_matters_for_queues_but_not_for_an_index_count() {

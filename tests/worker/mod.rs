@@ -8,11 +8,11 @@ use serde_json::{Value, json};
 use std::cell::RefCell;
 use std::path::PathBuf;
 use std::rc::Rc;
-use storescope::Analysis;
-use storescope::broker::RecoveryOptions;
-use storescope::protocol::{Answer, Question, Request, Response};
-use storescope::store::Store;
-use storescope::worker::{RequestHandler, WorkerHost};
+use storescope_bytes::store::Store;
+use storescope_engine::Analysis;
+use storescope_engine::worker::{RequestHandler, WorkerHost};
+use storescope_model::broker::RecoveryOptions;
+use storescope_view::protocol::{Answer, Question, Request, Response};
 
 /// 2027-01-05T00:00Z. Retention and timers affect the stores by then, so the clock matters.
 const NOW_MS: i64 = 1_799_107_200_000;
@@ -102,7 +102,7 @@ fn the_worker_gives_the_verdict_and_the_counts_of_the_command_line() {
         of_command["shown"] = of_command["losses"].clone();
         // Only the command is given the disk's usage, so only the page asks to check it.
         let mut on_page = outcome_on_page(store.store.clone());
-        let step = storescope::language::Language::English.text("fix.check-space");
+        let step = storescope_language::Language::English.text("fix.check-space");
         let advice = &mut on_page["advice"]["sentence"];
         *advice = json!(advice.as_str().unwrap().replace(&format!(" {step}"), ""));
         // The page's JSON has no startup time, and so cannot rule out an early delivery.
@@ -110,7 +110,7 @@ fn the_worker_gives_the_verdict_and_the_counts_of_the_command_line() {
             .to_string()
             .contains("hazard-delivery-time")
         {
-            let no_fault = storescope::language::Language::English.text("summary.only-downtime");
+            let no_fault = storescope_language::Language::English.text("summary.only-downtime");
             let advice = &mut of_command["advice"]["sentence"];
             *advice = json!(
                 advice

@@ -4,13 +4,10 @@
 //! records them from the simulation and checks them, so that this step needs no build of the
 //! library. The paragraphs are filled in here.
 
-#[path = "../../../src/view_model/essay/prose.rs"]
-mod prose;
-
 use crate::Result;
-use crate::texts::{Sentences, TextTables};
 use base64::{Engine, prelude::BASE64_STANDARD};
 use std::{fs, path::Path};
+use storescope_texts::{Sentences, TextTables, prose};
 
 /// Each essay's id, the name of its broker, and the ending of its text keys.
 const ESSAYS: [(&str, &str, &str); 2] =

@@ -1,19 +1,19 @@
 //! The proof that a broker can be started without a loss and without a condition.
 
 use super::grounds::Grounds;
-use crate::model::effect::When;
-use crate::model::finding::{Finding, FindingRole};
-use crate::model::harm::Harm;
-use crate::model::ids;
-use crate::model::result::advice::AdvisedAction;
-use crate::model::result::problem::{Problem, Remedy};
+use storescope_model::effect::When;
+use storescope_model::finding::{Finding, FindingRole};
+use storescope_model::harm::Harm;
+use storescope_model::ids;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::problem::{Problem, Remedy};
 
 /// The headline "no message will be lost" needs this value, which only [`Grounds::all_clear`]
 /// creates.
-pub(crate) struct AllClear(());
+pub struct AllClear(());
 
 /// Why a store that may be started gets no all-clear.
-pub(crate) enum Objection {
+pub enum Objection {
     /// The startup does this harm, in this amount.
     Harm(Harm, u64),
     /// The startup truncates this many bytes of incomplete data.

@@ -4,15 +4,15 @@ use super::Diagnosis;
 use super::problems::damaged_bytes::{DamagedBytes, is_damage};
 use super::problems::findings::{identity, problem_of};
 use super::problems::settle_costs;
-use crate::facts;
-use crate::model::finding::FindingRole;
-use crate::model::replay::trace::LaneMove;
-use crate::model::result::advice::AdvisedAction;
-use crate::model::result::basis::Basis;
-use crate::model::result::plan::Plan;
-use crate::model::result::problem::{Origin, Problem, Remedy};
-use crate::model::{Change, Finding, Outcome, Severity, history, ids};
 use std::collections::BTreeMap;
+use storescope_model::facts;
+use storescope_model::finding::FindingRole;
+use storescope_model::replay::trace::LaneMove;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::basis::Basis;
+use storescope_model::result::plan::Plan;
+use storescope_model::result::problem::{Origin, Problem, Remedy};
+use storescope_model::{Change, Finding, Outcome, Severity, history, ids};
 
 /// What the next startup has to do with a problem, in the order in which they are listed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -33,7 +33,7 @@ impl ProblemClass {
     }
 
     /// Classifies a problem by the findings of its cause's kind.
-    pub(crate) fn of(similar: &[Finding], outcome: &Outcome) -> Self {
+    pub fn of(similar: &[Finding], outcome: &Outcome) -> Self {
         let Some(cause) = similar.first() else {
             return Self::Note;
         };
@@ -68,7 +68,7 @@ impl Diagnosis {
     /// Returns the problems, each with the indexes of its warnings and errors among `findings`, the
     /// damage first. Findings that none of them explains follow as further problems, which cost
     /// nothing at startup: one for each damaged range, and one for each other kind of finding.
-    pub(crate) fn problems_with(
+    pub fn problems_with(
         &self,
         outcome: &Outcome,
         plans: &[Plan],
@@ -163,12 +163,7 @@ impl Diagnosis {
     /// Adds the reasons for the advice and the broker's history to `findings`, and sorts them by
     /// severity. If the advice is to repair, configure or restore, there is then a warning or an
     /// error.
-    pub(crate) fn add_reasons_to(
-        &self,
-        outcome: &Outcome,
-        plans: &[Plan],
-        findings: &mut Vec<Finding>,
-    ) {
+    pub fn add_reasons_to(&self, outcome: &Outcome, plans: &[Plan], findings: &mut Vec<Finding>) {
         for reason in reasons_for_advice(self) {
             // A higher severity sorts first, so this finds one that is at least as severe.
             let covers_reason = |known: &Finding| {

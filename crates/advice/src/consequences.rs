@@ -4,21 +4,23 @@
 use super::{
     AdvisedStep, Assumption, Diagnosis, Headline, Ledger, Problem, RepairEffect, WaitReason,
 };
-use crate::model::effect::{ClaimSubject, Cure, Effect, When};
-use crate::model::finding::FindingRole;
-use crate::model::harm::{Harm, HarmClass};
-use crate::model::result::advice::AdvisedAction;
-use crate::model::result::outcome::EndKind;
-use crate::model::result::problem::{CauseKind, Cost, Origin, Remedy, hidden_losses, total_costs};
-use crate::model::{Finding, history, ids};
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_model::effect::{ClaimSubject, Cure, Effect, When};
+use storescope_model::finding::FindingRole;
+use storescope_model::harm::{Harm, HarmClass};
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::outcome::EndKind;
+use storescope_model::result::problem::{
+    CauseKind, Cost, Origin, Remedy, hidden_losses, total_costs,
+};
+use storescope_model::{Finding, history, ids};
 
 /// Each harm, with its amount if that is known.
 type Harms = BTreeMap<Harm, Option<u64>>;
 
 /// What some problems lead to.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Consequence {
+pub enum Consequence {
     Harms {
         harms: Harms,
         /// True if further messages may be gone without a trace.
@@ -76,7 +78,7 @@ impl Consequence {
 
 impl Diagnosis {
     /// Returns what `problems` lead to as it is, and after the steps.
-    pub(crate) fn consequences(&self, problems: &[&Problem]) -> [Consequence; 2] {
+    pub fn consequences(&self, problems: &[&Problem]) -> [Consequence; 2] {
         let [now, after] = total_costs(problems);
         let has_no_copy = (self.questions().iter()).any(|it| it.assumption == Assumption::NoCopy);
         let remedies = || {
@@ -167,7 +169,7 @@ impl Diagnosis {
     }
 
     /// Returns true if the steps export every message that stays lost.
-    pub(crate) fn exports_all_losses(&self) -> bool {
+    pub fn exports_all_losses(&self) -> bool {
         let exported = self.intact_messages_to_export();
         let is_all = |ledger: &Ledger| ledger.total.lost() == exported && !ledger.is_lower_bound();
         exported > 0 && self.advised().is_some_and(is_all)
@@ -190,7 +192,7 @@ impl Diagnosis {
 
     /// Like [`Self::consequences`], for the problems that call for no step, such as the
     /// redeliveries of any crash. Returns `None` if they cost nothing.
-    pub(crate) fn other_consequences(&self) -> Option<[Consequence; 2]> {
+    pub fn other_consequences(&self) -> Option<[Consequence; 2]> {
         let others: Vec<_> = self
             .problems
             .iter()
@@ -215,7 +217,7 @@ impl Diagnosis {
 
     /// Returns the two worst harms of starting the store as it is, and those that are a reason
     /// to wait.
-    pub(crate) fn worst_harms(&self) -> Harms {
+    pub fn worst_harms(&self) -> Harms {
         let mut all = counted(self.as_it_is().map(|ledger| &ledger.total));
         for problem in self.problems.iter().filter(|problem| problem.is_cause()) {
             if let [Consequence::Harms { harms, .. }, _] = self.consequences(&[problem]) {
@@ -276,7 +278,7 @@ impl Diagnosis {
 
     /// Returns the worst harm that the repair lessens, and by how much, if it leaves the harm that
     /// the headline names.
-    pub(crate) fn harm_beside_headline(&self) -> Option<(Harm, u64)> {
+    pub fn harm_beside_headline(&self) -> Option<(Harm, u64)> {
         let Headline::Wait {
             repair: Some(RepairEffect::LimitsHarm),
             ..
@@ -308,7 +310,7 @@ impl Diagnosis {
 
     /// Returns true if a problem makes consumers receive messages again, and the files do not show
     /// how many.
-    pub(crate) fn has_uncounted_redeliveries(&self) -> bool {
+    pub fn has_uncounted_redeliveries(&self) -> bool {
         self.problems.iter().any(repeats_uncounted)
     }
 
@@ -360,7 +362,7 @@ impl Diagnosis {
 
 /// See [`Diagnosis::has_uncounted_redeliveries`]. The count of a group without committed offsets
 /// covers only what the broker itself repeats.
-pub(crate) fn repeats_uncounted(problem: &Problem) -> bool {
+pub fn repeats_uncounted(problem: &Problem) -> bool {
     let counted = (problem.as_it_is.as_ref()).map_or(0, |cost| cost.of(Harm::Redelivery));
     let is_uncounted = |finding: &Finding| {
         finding.is_serious()

@@ -1,20 +1,20 @@
 //! Everything that is decided about one store, without its words.
 
 use super::grounds::{Doubt, Grounds};
-use super::status::Concern;
 use super::steps::Procedure;
 use super::{AdvisedStep, Headline, Ledger, Problem, Question, Status, StepKind};
-use crate::model::harm::Harm;
-use crate::model::result::advice::AdvisedAction;
-use crate::model::result::basis::Basis;
-use crate::model::result::outcome::EndKind;
-use crate::model::result::plan::Plan;
-use crate::model::{Finding, Outcome};
+use storescope_model::harm::Harm;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::basis::Basis;
+use storescope_model::result::concern::Concern;
+use storescope_model::result::outcome::EndKind;
+use storescope_model::result::plan::Plan;
+use storescope_model::{Finding, Outcome};
 
 /// What is wrong with a store, what that costs, and what to do about it.
 ///
-/// [`Analysis::diagnosis`](crate::Analysis::diagnosis) builds it. It refers to a plan by its index
-/// in [`Analysis::plans`](crate::Analysis::plans).
+/// [`Analysis::diagnosis`](storescope_engine::Analysis::diagnosis) builds it. It refers to a plan by its index
+/// in [`Analysis::plans`](storescope_engine::Analysis::plans).
 pub struct Diagnosis {
     pub(super) action: AdvisedAction,
     pub(super) problems: Vec<Problem>,
@@ -85,12 +85,12 @@ impl Diagnosis {
     }
 
     /// Returns what the steps assume, the most important first.
-    pub(crate) fn questions(&self) -> &[Question] {
+    pub fn questions(&self) -> &[Question] {
         &self.procedure.questions
     }
 
     /// Returns the steps for an operator who lacks the copy on which [`Self::steps`] rely.
-    pub(crate) fn steps_without_copy(&self) -> &[AdvisedStep] {
+    pub fn steps_without_copy(&self) -> &[AdvisedStep] {
         &self.procedure.steps_without_copy
     }
 
@@ -101,7 +101,7 @@ impl Diagnosis {
     }
 
     /// Returns how many messages stay lost without another copy, although they can be exported.
-    pub(crate) fn intact_messages_to_export(&self) -> u64 {
+    pub fn intact_messages_to_export(&self) -> u64 {
         let mut steps = self.steps_without_copy().iter().chain(self.steps());
         let count = steps.find_map(|step| match step.kind {
             StepKind::ExportIntact(count) => Some(count),
@@ -131,37 +131,37 @@ impl Diagnosis {
     }
 
     /// Returns true if the advice answers more than the time since the shutdown.
-    pub(crate) fn has_fault(&self) -> bool {
+    pub fn has_fault(&self) -> bool {
         (self.problems.iter()).any(|problem| problem.is_cause() && !problem.is_downtime())
     }
 
-    pub(crate) fn headline(&self) -> &Headline {
+    pub fn headline(&self) -> &Headline {
         &self.headline
     }
 
-    pub(crate) fn harm_without_steps(&self) -> Option<Harm> {
+    pub fn harm_without_steps(&self) -> Option<Harm> {
         self.harm_without_steps
     }
 
     /// Returns how many messages an earlier startup truncated that can still be exported.
-    pub(crate) fn exportable_messages(&self) -> Option<u64> {
+    pub fn exportable_messages(&self) -> Option<u64> {
         self.exportable_messages
     }
 
     /// Returns true if a part of the store is missing or is not simulated, so that there is no
     /// advice.
-    pub(crate) fn is_limited(&self) -> bool {
+    pub fn is_limited(&self) -> bool {
         self.is_limited
     }
 
     /// Yields the warnings about what the input lacks or what is not simulated.
-    pub(crate) fn limits(&self) -> impl Iterator<Item = &Finding> {
+    pub fn limits(&self) -> impl Iterator<Item = &Finding> {
         let findings = self.problems.iter().flat_map(|problem| &problem.findings);
         findings.filter(|finding| finding.limits)
     }
 
     /// Returns how many lost or altered messages the steps save.
-    pub(crate) fn saved_messages(&self) -> u64 {
+    pub fn saved_messages(&self) -> u64 {
         Ledger::avoided(self.as_it_is(), self.advised(), Harm::LostMessages)
     }
 }

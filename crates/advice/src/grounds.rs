@@ -1,17 +1,17 @@
 //! Derives the action from the problems of a store. The other decisions build on that.
 
 use super::{Ledger, Objection, Problem, problems};
-use crate::model::Outcome;
-use crate::model::finding::FindingRole;
-use crate::model::harm::Harm;
-use crate::model::result::advice::AdvisedAction;
-use crate::model::result::basis::Basis;
-use crate::model::result::plan::Plan;
-use crate::model::result::problem::{Cost, Remedy};
+use storescope_model::Outcome;
+use storescope_model::finding::FindingRole;
+use storescope_model::harm::Harm;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::basis::Basis;
+use storescope_model::result::plan::Plan;
+use storescope_model::result::problem::{Cost, Remedy};
 
 /// Returns only the action of the [`Diagnosis`](super::Diagnosis), for a caller that is still
 /// completing the outcome or the plans.
-pub(crate) fn action_for(outcome: &Outcome, plans: Option<&[Plan]>) -> AdvisedAction {
+pub fn action_for(outcome: &Outcome, plans: Option<&[Plan]>) -> AdvisedAction {
     Grounds::new(outcome, plans).action
 }
 

@@ -5,19 +5,19 @@
 //! consumers' reach.
 
 use super::out_of_reach::{OutOfReach, is_fork, loses_data, out_of_reach};
-use crate::decode::num::long_of;
-use crate::model::Scope;
-use crate::model::effect::{ClaimSubject, Cure, Grade, When};
-use crate::model::finding::FindingRole;
-use crate::model::harm::Harm;
-use crate::model::result::advice::AdvisedAction;
-use crate::model::result::destruction::{Destruction, Fingerprint, Fingerprints};
-use crate::model::result::effects::ReplicationRole;
-use crate::model::result::plan::Plan;
-use crate::model::result::premises::shows_incomplete_input;
-use crate::model::result::problem::{CauseKind, Cost, Origin, Problem};
-use crate::model::{Finding, Outcome, ids};
 use std::collections::BTreeSet;
+use storescope_bytes::decode::num::long_of;
+use storescope_model::Scope;
+use storescope_model::effect::{ClaimSubject, Cure, Grade, When};
+use storescope_model::finding::FindingRole;
+use storescope_model::harm::Harm;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::destruction::{Destruction, Fingerprint, Fingerprints};
+use storescope_model::result::effects::ReplicationRole;
+use storescope_model::result::plan::Plan;
+use storescope_model::result::premises::shows_incomplete_input;
+use storescope_model::result::problem::{CauseKind, Cost, Origin, Problem};
+use storescope_model::{Finding, Outcome, ids};
 
 /// The losses that the operator has accepted in advance.
 #[derive(Clone, Debug, Default)]
@@ -108,7 +108,7 @@ struct LossPart {
 
 impl GuardVerdict {
     /// Judges the problems of `plan`. `fingerprints` identify the data that they lose.
-    pub(crate) fn new(outcome: &Outcome, plan: Plan, mut fingerprints: Fingerprints) -> Self {
+    pub fn new(outcome: &Outcome, plan: Plan, mut fingerprints: Fingerprints) -> Self {
         // A broker that exits runs neither retention nor the transaction check.
         if outcome.end.fails() {
             (fingerprints.expired, fingerprints.expired_as_leader) = Default::default();
@@ -426,7 +426,7 @@ fn proves_loss(outcome: &Outcome, problem: &Problem, destruction: &Destruction) 
 }
 
 /// Returns true if the problem is that entries of a log are damaged or missing.
-pub(crate) fn concerns_log_entries(problem: &Problem) -> bool {
+pub fn concerns_log_entries(problem: &Problem) -> bool {
     problem.is_log_fault() || problem.findings.iter().any(shows_short_log)
 }
 

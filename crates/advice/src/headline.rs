@@ -2,20 +2,20 @@
 
 use super::grounds::{Doubt, Grounds};
 use super::{AllClear, Objection};
-use crate::model::effect::{Grade, When};
-use crate::model::finding::FindingRole;
-use crate::model::harm::{Harm, HarmClass};
-use crate::model::ids::node_roles;
-use crate::model::result::advice::AdvisedAction;
-use crate::model::result::claim::ClaimSubject;
-use crate::model::result::losses::LossEvidence;
-use crate::model::result::outcome::EndKind;
-use crate::model::result::plan::Plan;
-use crate::model::result::problem::{Problem, Remedy};
-use crate::model::{Finding, history, ids};
+use storescope_model::effect::{Grade, When};
+use storescope_model::finding::FindingRole;
+use storescope_model::harm::{Harm, HarmClass};
+use storescope_model::ids::node_roles;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::claim::ClaimSubject;
+use storescope_model::result::losses::LossEvidence;
+use storescope_model::result::outcome::EndKind;
+use storescope_model::result::plan::Plan;
+use storescope_model::result::problem::{Problem, Remedy};
+use storescope_model::{Finding, history, ids};
 
 /// The advised action with its main reason.
-pub(crate) enum Headline {
+pub enum Headline {
     NoResult,
     /// Nothing else matters until this finding is cured, as with a full disk or the wrong version.
     Precondition(Box<Finding>),
@@ -40,7 +40,7 @@ pub(crate) enum Headline {
 
 /// Why the store should not be started as it is.
 #[derive(Clone, Copy)]
-pub(crate) enum WaitReason {
+pub enum WaitReason {
     Fails,
     Hangs,
     Harm(Harm, u64),
@@ -54,7 +54,7 @@ pub(crate) enum WaitReason {
 
 /// What the advised repair does about the harm that the headline names.
 #[derive(Clone, Copy)]
-pub(crate) enum RepairEffect {
+pub enum RepairEffect {
     /// It saves this many of the lost messages.
     Saves(u64),
     Prevents,

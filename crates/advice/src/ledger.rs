@@ -1,13 +1,13 @@
 //! The costs of one way to start a broker.
 
-use crate::model::harm::Harm;
-use crate::model::result::problem::Cost;
+use storescope_model::harm::Harm;
+use storescope_model::result::problem::Cost;
 
 /// What all problems of a store cost together, either as it is or after the advised steps. Each
 /// [`Problem`](super::Problem) has its share.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Ledger {
-    pub(crate) total: Cost,
+    pub total: Cost,
 }
 
 impl Ledger {

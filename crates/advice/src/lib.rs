@@ -5,7 +5,7 @@
 //! are only the values for texts.
 //!
 //! The baseline is the broker that never stopped: what it would have left or deleted too is
-//! [history](crate::model::Finding::history), and decides nothing.
+//! [history](storescope_model::Finding::history), and decides nothing.
 //!
 //! | module | responsibility |
 //! |---|---|
@@ -26,8 +26,10 @@
 //! | `unseen_loss` | Decides whether only another node can show that it is safe. |
 //! | `unattended` | Decides whether a repair needs an operator. |
 
+#![cfg_attr(test, allow(clippy::restriction, reason = "tests may panic"))]
+
 mod all_clear;
-pub(crate) mod check;
+pub mod check;
 mod consequences;
 mod diagnosis;
 mod grounds;
@@ -35,28 +37,28 @@ mod guard;
 mod headline;
 mod ledger;
 mod out_of_reach;
-pub(crate) mod problems;
+pub mod problems;
 mod question;
-pub(crate) mod replicas;
+pub mod replicas;
 mod status;
 mod steps;
 mod unattended;
 mod unseen_loss;
 
-pub use crate::model::result::problem::Problem;
-pub(crate) use all_clear::{AllClear, Objection};
-pub(crate) use consequences::{Consequence, repeats_uncounted};
+pub use all_clear::{AllClear, Objection};
+pub use consequences::{Consequence, repeats_uncounted};
 pub use diagnosis::Diagnosis;
-pub(crate) use grounds::action_for;
-pub(crate) use guard::concerns_log_entries;
+pub use grounds::action_for;
+pub use guard::concerns_log_entries;
 pub use guard::{AcceptedLosses, GuardDecision, GuardVerdict, LostOnMaster, OtherCopy};
-pub(crate) use headline::{Headline, RepairEffect, WaitReason};
+pub use headline::{Headline, RepairEffect, WaitReason};
 pub use ledger::Ledger;
 pub use problems::omit_intended_effects;
-pub(crate) use question::{Assumption, Question};
+pub use question::{Assumption, Question};
 pub use replicas::ClusterDiagnosis;
 pub use status::Status;
 pub use steps::AdvisedStep;
-pub(crate) use steps::StepKind;
+pub use steps::StepKind;
+pub use storescope_model::result::problem::Problem;
 pub use unattended::{RepairRefusal, UnattendedRepair};
 pub use unseen_loss::{Boot, UnseenCause, UnseenLoss};

@@ -1,11 +1,11 @@
 //! Finds the problems that put messages out of consumers' reach, although startup destroys none.
 
-use crate::model::effect::{Cure, Grade, When};
-use crate::model::finding::FindingRole;
-use crate::model::harm::Harm;
-use crate::model::result::effects::ReplicationRole;
-use crate::model::result::problem::{CauseKind, Origin, Problem};
-use crate::model::{Finding, Outcome};
+use storescope_model::effect::{Cure, Grade, When};
+use storescope_model::finding::FindingRole;
+use storescope_model::harm::Harm;
+use storescope_model::result::effects::ReplicationRole;
+use storescope_model::result::problem::{CauseKind, Origin, Problem};
+use storescope_model::{Finding, Outcome};
 
 /// A problem that makes intact or new messages unreadable.
 pub(super) struct OutOfReach<'p> {

@@ -2,14 +2,14 @@
 //! answer.
 
 use super::grounds::Grounds;
-use crate::model::ids::node_roles;
-use crate::model::result::advice::AdvisedAction;
-use crate::model::result::basis::ROLE_OUTDATED;
-use crate::model::result::claim::{ClaimState, ClaimSubject};
-use crate::model::result::problem::{Problem, Remedy};
+use storescope_model::ids::node_roles;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::basis::ROLE_OUTDATED;
+use storescope_model::result::claim::{ClaimState, ClaimSubject};
+use storescope_model::result::problem::{Problem, Remedy};
 
 /// A premise of the steps that only the operator can settle.
-pub(crate) struct Question {
+pub struct Question {
     pub assumption: Assumption,
     /// The indexes of the problems whose steps depend on it.
     pub problems: Vec<usize>,
@@ -19,7 +19,7 @@ pub(crate) struct Question {
 
 /// The answer that the steps assume. Other copies are asked about first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Assumption {
+pub enum Assumption {
     /// This node has crashed, but its replicas have not.
     OtherNodesRun,
     /// This node will lead whatever its replicas have, and its host has kept every write.

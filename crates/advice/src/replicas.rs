@@ -11,26 +11,26 @@
 //! | Some node can be elected. | `add_problems_of_election` |
 //! | Each node is ready. | `add_problems_of_nodes` |
 
-use crate::contents::node_report::NodeProblem;
-use crate::contents::replicas::{
+use std::collections::{BTreeMap, BTreeSet};
+use std::mem::discriminant;
+use storescope_model::contents::node_report::NodeProblem;
+use storescope_model::contents::replicas::{
     ComparedLog, ComparedNode, IdentityKind, LogRepair, QuorumObstacle, Refusal, ReplicaComparison,
     ReplicaFix, ReplicaLogStatus,
 };
-use crate::model::effect::Cure;
-use crate::model::harm::Harm;
-use crate::model::ids;
-use crate::model::result::advice::{AdvisedAction, StatedLoss};
-use std::collections::{BTreeMap, BTreeSet};
-use std::mem::discriminant;
+use storescope_model::effect::Cure;
+use storescope_model::harm::Harm;
+use storescope_model::ids;
+use storescope_model::result::advice::{AdvisedAction, StatedLoss};
 
 /// What is wrong with a cluster, what that costs, and what to do about it.
 pub struct ClusterDiagnosis<'c> {
     pub comparison: &'c ReplicaComparison,
     /// The most serious comes first, and what only expires comes last.
-    pub(crate) problems: Vec<ClusterProblem<'c>>,
+    pub problems: Vec<ClusterProblem<'c>>,
 }
 
-pub(crate) struct ClusterProblem<'c> {
+pub struct ClusterProblem<'c> {
     pub cause: ClusterCause<'c>,
     pub logs: Vec<&'c ComparedLog>,
     pub nodes: BTreeSet<usize>,
@@ -38,7 +38,7 @@ pub(crate) struct ClusterProblem<'c> {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum ClusterCause<'c> {
+pub enum ClusterCause<'c> {
     /// Two inputs are the same files, or different stores with this ID in common.
     SameNode(Option<IdentityKind>),
     /// Some directories of a node are not in the input.
@@ -98,7 +98,7 @@ pub(crate) enum ClusterCause<'c> {
 
 /// What a problem needs, in the order of the steps.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Need {
+pub enum Need {
     /// No node may start until the operator has removed the cause.
     Obstacle,
     /// The operator must supply a node, or settle what the files do not show.
@@ -459,15 +459,15 @@ impl<'c> ClusterDiagnosis<'c> {
 
     /// Returns true if consumers may have read messages that no disk has. Kafka's consumers detect
     /// that by the leader epoch.
-    pub(crate) fn stops_consumers(&self) -> bool {
+    pub fn stops_consumers(&self) -> bool {
         !self.comparison.has_partitions && self.comparison.resend_from_ms.is_some()
     }
 
-    pub(crate) fn needs(&self, need: Need) -> bool {
+    pub fn needs(&self, need: Need) -> bool {
         self.problems.iter().any(|problem| problem.need() == need)
     }
 
-    pub(crate) fn has(&self, cause: ClusterCause<'_>) -> bool {
+    pub fn has(&self, cause: ClusterCause<'_>) -> bool {
         self.problems.iter().any(|problem| problem.cause == cause)
     }
 
@@ -489,7 +489,7 @@ impl<'c> ClusterDiagnosis<'c> {
     }
 
     /// Returns the node whose metadata log has the topics, if that of every other node has none.
-    pub(crate) fn only_node_with_topics(&self) -> Option<usize> {
+    pub fn only_node_with_topics(&self) -> Option<usize> {
         let nodes = self.comparison.nodes.iter().enumerate();
         let mut holders = nodes.filter(|(_, node)| node.topics != Some(0));
         let (index, node) = holders.next()?;
@@ -497,7 +497,7 @@ impl<'c> ClusterDiagnosis<'c> {
     }
 
     /// Returns true if the cluster could lose its topics, whose messages no count includes.
-    pub(crate) fn risks_topics(&self) -> bool {
+    pub fn risks_topics(&self) -> bool {
         let comparison = self.comparison;
         comparison.metadata_forks_at.is_some()
             || !comparison.wiped_voters.is_empty() && !comparison.is_wiped_minority
@@ -586,7 +586,7 @@ impl<'c> ClusterDiagnosis<'c> {
     }
 
     /// Returns the user messages that the steps keep in the logs, and those that they only export.
-    pub(crate) fn saved_and_exported(&self) -> (u64, u64) {
+    pub fn saved_and_exported(&self) -> (u64, u64) {
         let (lost, remaining) = self.lost();
         let exported = self.problems.iter().map(ClusterProblem::exported);
         let exported = exported.fold(0, u64::saturating_add);
@@ -595,7 +595,7 @@ impl<'c> ClusterDiagnosis<'c> {
     }
 
     /// Returns the user messages that are lost as it is, and after the steps.
-    pub(crate) fn lost(&self) -> (u64, u64) {
+    pub fn lost(&self) -> (u64, u64) {
         // The nodes of one commit log have the same messages, so their own losses overlap.
         let overlaps = |problem: &ClusterProblem<'_>| {
             matches!(problem.cause, ClusterCause::Own(_)) && !self.comparison.has_partitions

@@ -2,15 +2,16 @@
 
 use super::grounds::Grounds;
 use super::replicas::ClusterDiagnosis;
-use crate::contents::replicas::ReplicaComparison;
-use crate::model::finding::FindingRole;
-use crate::model::result::advice::AdvisedAction;
-use crate::model::result::check_report::CheckReport;
-use crate::model::result::losses::LossCount;
-use crate::model::result::outcome::EndKind;
-use crate::model::result::plan::{LossTotals, Plan};
-use crate::model::result::problem::{CauseKind, Origin, Problem, Remedy};
-use crate::model::{Finding, Outcome, Severity};
+use storescope_model::contents::replicas::ReplicaComparison;
+use storescope_model::finding::FindingRole;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::check_report::CheckReport;
+use storescope_model::result::concern::Concern;
+use storescope_model::result::losses::LossCount;
+use storescope_model::result::outcome::EndKind;
+use storescope_model::result::plan::{LossTotals, Plan};
+use storescope_model::result::problem::{CauseKind, Origin, Problem, Remedy};
+use storescope_model::{Finding, Outcome, Severity};
 
 /// What an answer means to a script.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -65,55 +66,6 @@ impl Status {
     pub fn of_replicas(comparison: &ReplicaComparison) -> Self {
         Self::attention_if(ClusterDiagnosis::new(comparison).needs_attention())
     }
-}
-
-/// What a command asks about a store. A problem that matters to one concern also matters to those
-/// that follow it.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Concern {
-    /// Will messages be lost?
-    Losses,
-    /// Is there anything to do before the startup?
-    Plans,
-    /// Will the startup cost more than any crash does?
-    Startup,
-}
-
-impl Problem {
-    /// Returns the first concern to which the problem matters.
-    fn matters_to(&self) -> Option<Concern> {
-        let loses = self.as_it_is.as_ref().is_some_and(|it| it.loses_data());
-        let mut remedies = self.remedies.iter();
-        let is_open =
-            remedies.any(|it| it.action() != AdvisedAction::Start || *it == Remedy::DoWithout);
-        let own = if loses {
-            Some(Concern::Losses)
-        } else if self.breaks_claim || is_open {
-            Some(Concern::Plans)
-        } else {
-            (self.cause.kind != CauseKind::Finding).then_some(Concern::Startup)
-        };
-        let findings = self
-            .findings
-            .iter()
-            .filter(|finding| self.origin != Origin::Crash && !self.is_counted_by_fault(finding));
-        findings.filter_map(finding_matters_to).chain(own).min()
-    }
-
-    /// Returns true if the advice answers the problem. The others are only warnings.
-    pub(crate) fn is_cause(&self) -> bool {
-        !self.remedies.is_empty() || self.origin != Origin::Input && self.matters_to().is_some()
-    }
-}
-
-fn finding_matters_to(finding: &Finding) -> Option<Concern> {
-    let is_hazard = finding.hazard.is_some();
-    if finding.limits || is_hazard && finding.severity == Severity::Error {
-        return Some(Concern::Losses);
-    }
-    // A risk of the first hour after startup is no fault of the store.
-    let has_cost = is_hazard && !finding.is_later() || finding.is(FindingRole::EarlierTruncation);
-    has_cost.then_some(Concern::Startup)
 }
 
 impl Grounds<'_> {

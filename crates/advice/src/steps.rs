@@ -3,20 +3,20 @@
 use super::grounds::{Doubt, Grounds};
 use super::problems::serves_without_copy;
 use super::question::{Assumption, Question};
-use crate::model::effect::{ClaimSubject, Cure};
-use crate::model::finding::FindingRole;
-use crate::model::harm::Harm;
-use crate::model::result::advice::AdvisedAction;
-use crate::model::result::basis::PremiseState;
-use crate::model::result::damage::DamageKind;
-use crate::model::result::plan::{FROM_BACKUP, Plan};
-use crate::model::result::problem::{Problem, Remedy};
-use crate::model::{Facts, Finding, Scope, Severity, ids};
+use storescope_model::effect::{ClaimSubject, Cure};
+use storescope_model::finding::FindingRole;
+use storescope_model::harm::Harm;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::basis::PremiseState;
+use storescope_model::result::damage::DamageKind;
+use storescope_model::result::plan::{FROM_BACKUP, Plan};
+use storescope_model::result::problem::{Problem, Remedy};
+use storescope_model::{Facts, Finding, Scope, Severity, ids};
 
 /// One thing to do.
 pub struct AdvisedStep {
-    pub(crate) kind: StepKind,
-    pub(crate) problems: Vec<usize>,
+    pub kind: StepKind,
+    pub problems: Vec<usize>,
 }
 
 impl AdvisedStep {
@@ -37,7 +37,7 @@ impl AdvisedStep {
     }
 
     /// Returns the findings that the step is for.
-    pub(crate) fn findings(&self) -> impl Iterator<Item = &Finding> {
+    pub fn findings(&self) -> impl Iterator<Item = &Finding> {
         let remedies = match &self.kind {
             StepKind::Apply(remedies) => remedies.as_slice(),
             _ => &[],
@@ -46,7 +46,7 @@ impl AdvisedStep {
     }
 
     /// Like [`Self::findings`], for a step that needs a running broker.
-    pub(crate) fn findings_after_startup(&self) -> impl Iterator<Item = &Finding> {
+    pub fn findings_after_startup(&self) -> impl Iterator<Item = &Finding> {
         let remedies = match &self.kind {
             StepKind::AfterStartup(remedies) => remedies.as_slice(),
             _ => &[],
@@ -55,7 +55,7 @@ impl AdvisedStep {
     }
 
     /// Returns true if the step is for a finding that has `role`.
-    pub(crate) fn is_for(&self, role: FindingRole) -> bool {
+    pub fn is_for(&self, role: FindingRole) -> bool {
         match &self.kind {
             StepKind::Apply(remedies) | StepKind::AfterStartup(remedies) => {
                 has_role(remedies, role)
@@ -65,27 +65,27 @@ impl AdvisedStep {
         }
     }
 
-    pub(crate) fn lists_losses(&self) -> bool {
+    pub fn lists_losses(&self) -> bool {
         matches!(&self.kind, StepKind::Apply(remedies) if remedies.contains(&Remedy::ListLosses))
     }
 
     /// Returns true if the step exports what an earlier startup has truncated.
-    pub(crate) fn exports_from_copy(&self) -> bool {
+    pub fn exports_from_copy(&self) -> bool {
         matches!(&self.kind, StepKind::Apply(remedies) if remedies.contains(&Remedy::Export))
     }
 
     /// Returns true if the step exports every intact message that is lost by then.
-    pub(crate) fn exports_losses(&self) -> bool {
+    pub fn exports_losses(&self) -> bool {
         self.exports_from_copy()
             || matches!(self.kind, StepKind::ExportIntact(_))
             || self.is_for(FindingRole::ExportsMessages)
     }
 
-    pub(crate) fn unblocks_startup(&self) -> bool {
+    pub fn unblocks_startup(&self) -> bool {
         matches!(&self.kind, StepKind::Apply(remedies) if remedies.contains(&Remedy::Unblock))
     }
 
-    pub(crate) fn analyses_again(&self) -> bool {
+    pub fn analyses_again(&self) -> bool {
         matches!(self.kind, StepKind::AnalyseAgain)
     }
 
@@ -95,7 +95,7 @@ impl AdvisedStep {
     }
 }
 
-pub(crate) enum StepKind {
+pub enum StepKind {
     /// Remedies of one kind, such as the same step for several groups.
     Apply(Vec<Remedy>),
     /// Work out the plans, which this analysis lacks.

@@ -1,10 +1,10 @@
 //! Decides whether `guard --repair` may apply the advised plan without an operator.
 
 use super::{Diagnosis, GuardVerdict};
-use crate::model::result::advice::AdvisedAction;
-use crate::model::result::effects::ReplicationRole;
-use crate::model::result::outcome::BrokerUsed;
-use crate::model::result::plan::{Plan, Repair};
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::effects::ReplicationRole;
+use storescope_model::result::outcome::BrokerUsed;
+use storescope_model::result::plan::{Plan, Repair};
 
 /// A longer recovery could outlast the supervisor's patience.
 const MAX_FURTHER_SCAN_BYTES: u64 = 4 << 30;
@@ -12,7 +12,7 @@ const MAX_FURTHER_SCAN_BYTES: u64 = 4 << 30;
 /// The advised plan, as far as it needs no operator.
 #[non_exhaustive]
 pub struct UnattendedRepair {
-    /// Its index in [`Analysis::plans`](crate::Analysis::plans).
+    /// Its index in [`Analysis::plans`](storescope_engine::Analysis::plans).
     pub index: usize,
     pub plan: Plan,
 }
@@ -37,7 +37,7 @@ pub enum RepairRefusal {
 impl UnattendedRepair {
     /// Returns `None` if no repair is advised. `unattended_part` is the broker's choice among the
     /// repairs of a plan.
-    pub(crate) fn choose(
+    pub fn choose(
         diagnosis: &Diagnosis,
         broker: &BrokerUsed,
         plans: &[Plan],

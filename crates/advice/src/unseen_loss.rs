@@ -4,13 +4,13 @@
 //! page cache, and its boot time tells the two apart.
 
 use super::GuardVerdict;
-use crate::contents::replicas::ReplicaState;
-use crate::model::Outcome;
-use crate::model::result::damage::DamageKind;
-use crate::model::result::destruction::Fingerprint;
-use crate::model::result::problem::{Origin, Problem};
-use crate::store::{Store, StorePath};
 use std::collections::BTreeSet;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::Outcome;
+use storescope_model::contents::replicas::ReplicaState;
+use storescope_model::result::damage::DamageKind;
+use storescope_model::result::destruction::Fingerprint;
+use storescope_model::result::problem::{Origin, Problem};
 
 /// A file that is dated this little after the present was written just before a small correction of
 /// the clock.
@@ -73,7 +73,7 @@ pub struct UnseenLoss {
 }
 
 impl UnseenLoss {
-    pub(crate) fn find(
+    pub fn find(
         store: &Store,
         outcome: &Outcome,
         state: ReplicaState,

@@ -1,88 +1,44 @@
-//! Kafka support: simulates a broker's startup on one log directory, from the clean shutdown file
-//! to the last partition, and a clean shutdown afterwards.
-//!
-//! This file is the entry point and implements [`crate::broker::BrokerModel`]. Each module may
-//! import only those above it in the table, which a test enforces.
-//!
-//! | module | purpose |
-//! |---|---|
-//! | `ids` | the ids of findings and repairs |
-//! | [`format`](mod@format) | file formats and the layout of a log directory |
-//! | `topics` | the topics whose records have a known purpose |
-//! | [`rules`] | the decision table of log recovery |
-//! | [`release`] | the supported releases and how their behaviour differs |
-//! | [`options`] | the broker and topic settings |
-//! | [`startup`] | the broker's startup procedures |
-//! | `known_lines` | the meaning of the broker's log lines and exceptions |
-//! | [`contents`] | browsing batches, records and index entries |
-//! | [`open`] | recognising and validating a log directory in the input files |
-//! | `history` | which partitions the cluster has deleted, moved or only just created |
-//! | [`analysis`] | running a startup and analysing its result |
-//! | [`consumer_offsets`] | committed offsets, and where consumer groups resume |
-//! | `rehearsal` | whether every reader gets through after the startup |
-//! | [`check`] | a full integrity check, including files that startup does not read |
-//! | [`writing`] | simulated appends, shutdowns and power failures |
-//! | [`repairs`] | repairs to apply before startup so that fewer records are lost |
-//! | `advisor` | the impact of a startup on applications |
-//! | `salvage` | export of records, earlier truncations and the comparison of replicas |
-//!
-//! Replication between KRaft nodes is not simulated, and remote storage is never read.
+//! Implements the traits of a broker for Kafka.
 
-mod advisor;
-pub mod analysis;
-pub mod check;
-pub mod consumer_offsets;
-pub mod contents;
-pub mod format;
-mod history;
-mod ids;
-mod known_lines;
-pub mod open;
-pub mod options;
-mod rehearsal;
-pub mod release;
-pub mod repairs;
-pub mod rules;
-mod salvage;
-pub mod startup;
-mod topics;
-pub mod writing;
-
-use crate::broker::advisor::StartupImpactAnalyzer;
-use crate::broker::identity::{DirectoryEvidence, SettingsEvidence};
-use crate::broker::salvage::Salvager;
-use crate::broker::{
+use crate::open::detect_version::detect_release;
+use crate::release::{Release, ReleaseBehavior};
+use crate::{
+    advisor, analysis, check, consumer_offsets, contents, format, known_lines, open, rehearsal,
+    release, repairs, salvage, startup, writing,
+};
+use std::collections::BTreeSet;
+use storescope_bytes::decode::FieldTree;
+use storescope_bytes::store::host::{HostDirectory, MisplacedLog};
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_model::broker::advisor::StartupImpactAnalyzer;
+use storescope_model::broker::identity::{DirectoryEvidence, SettingsEvidence};
+use storescope_model::broker::salvage::Salvager;
+use storescope_model::broker::{
     self, BadRequest, BrokerConf, BrowseContext, LogRecordSpan, LossSearch, RecoveryOptions,
     RecoveryResult, RequiredAccessLookup,
 };
-use crate::contents::consumer_offsets::ConsumerOffsets;
-use crate::contents::filter::Filter;
-use crate::contents::rows::{
+use storescope_model::contents::consumer_offsets::ConsumerOffsets;
+use storescope_model::contents::filter::Filter;
+use storescope_model::contents::rows::{
     EntryRow, FetchRequest, FetchResponse, LogScanProgress, MessageDetails, MessageRow,
     QueueOrIndexEntryList, ScanPosition,
 };
-use crate::decode::FieldTree;
-use crate::model::edit::Edit;
-use crate::model::lab_action::{SimulatedMessageSpec, UnflushedRange, WriteStage};
-use crate::model::replay::map::LaneKind;
-use crate::model::replay::trace::StoreSnapshotPoint;
-use crate::model::result::check_report::CheckReport;
-use crate::model::result::losses::Loss;
-use crate::model::result::outcome::{BrokerInfo, Outcome};
-use crate::model::result::plan::Repair;
-use crate::model::result::preview::StartupPreview;
-use crate::model::retention::RetentionForecast;
-use crate::model::versions::matrix;
-use crate::model::versions::release::ReleaseGroups;
-use crate::model::{Finding, Location, Progress};
-use crate::server_log::{PastEventLogPattern, RecoveryLogMarkers};
-use crate::store::host::{HostDirectory, MisplacedLog};
-use crate::store::{ReadAt, ReadError, Store, StorePath};
-use open::detect_version::detect_release;
-use release::{Release, ReleaseBehavior};
-use std::collections::BTreeSet;
+use storescope_model::edit::Edit;
+use storescope_model::lab_action::{SimulatedMessageSpec, UnflushedRange, WriteStage};
+use storescope_model::replay::map::LaneKind;
+use storescope_model::replay::trace::StoreSnapshotPoint;
+use storescope_model::result::check_report::CheckReport;
+use storescope_model::result::losses::Loss;
+use storescope_model::result::outcome::{BrokerInfo, Outcome};
+use storescope_model::result::plan::Repair;
+use storescope_model::result::preview::StartupPreview;
+use storescope_model::retention::RetentionForecast;
+use storescope_model::server_log::{PastEventLogPattern, RecoveryLogMarkers};
+use storescope_model::versions::matrix;
+use storescope_model::versions::release::ReleaseGroups;
+use storescope_model::{Finding, Location, Progress};
 
-/// The Kafka implementation of [`crate::broker::BrokerModel`].
+/// The Kafka implementation of [`storescope_model::broker::BrokerModel`].
 pub struct Kafka;
 
 impl broker::StoreDetector for Kafka {
@@ -248,7 +204,7 @@ impl broker::StoreDetector for Kafka {
             .next()
     }
 
-    fn known_log_lines(&self) -> Option<crate::server_log::LogCatalog> {
+    fn known_log_lines(&self) -> Option<storescope_model::server_log::LogCatalog> {
         Some(known_lines::catalog())
     }
 
@@ -319,7 +275,7 @@ impl broker::StartupSimulator for Kafka {
     }
 
     fn all_releases_with_test_status(&self) -> Vec<matrix::TestedRelease> {
-        matrix::parse_release_test_table(include_str!("../../docs/releases/kafka.tsv"))
+        matrix::parse_release_test_table(include_str!("../releases.tsv"))
     }
 
     fn releases_that_can_start(&self, store: &Store) -> ReleaseGroups {

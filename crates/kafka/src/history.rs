@@ -10,10 +10,10 @@ use super::open::cluster_image::ClusterImage;
 use super::open::directories::read_offset_checkpoint;
 use super::startup::batches::{BatchReader, read_small_file};
 use super::startup::none_if_thrown;
-use crate::kafka::topics;
-use crate::store::{ReadError, Store, StorePath};
+use crate::topics;
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::store::{ReadError, Store, StorePath};
 
 /// Twice the default of `replica.high.watermark.checkpoint.interval.ms`. A partition that has
 /// existed for this long is in that checkpoint.

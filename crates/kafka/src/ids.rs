@@ -1,6 +1,6 @@
 //! The ids of Kafka's repairs, together with the shared ids.
 
-pub(crate) use crate::model::ids::*;
+pub(crate) use storescope_model::ids::*;
 
 pub(crate) const REPAIR_BATCH_EMPTIED: &str = "batch-emptied";
 pub(crate) const REPAIR_CHECKPOINTS_AWAY: &str = "checkpoints-away";

@@ -45,8 +45,8 @@
 
 use super::format::layout;
 use super::rules;
-use crate::model::result::outcome::{BrokerInfo, LogEntryKind};
-use crate::model::versions::release::{self, RuleSetVersions};
+use storescope_model::result::outcome::{BrokerInfo, LogEntryKind};
+use storescope_model::versions::release::{self, RuleSetVersions};
 
 /// A Kafka version that the user asked for, such as `3.9.2`, together with the supported release
 /// whose recovery is simulated for it.
@@ -1025,7 +1025,7 @@ pub static BROKER_INFO: BrokerInfo = BrokerInfo {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::versions::release::ReleaseRuleSet as _;
+    use storescope_model::versions::release::ReleaseRuleSet as _;
 
     #[test]
     fn an_unlisted_release_uses_the_nearest_earlier_rules() {

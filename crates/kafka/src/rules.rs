@@ -2,11 +2,11 @@
 //! Java class and method.
 //!
 //! The simulation checks each rule at the point where the broker decides, and skips the branch if
-//! the rule is disabled. The texts are in [`crate::language`] under `rule.<id>`. Classes are named
+//! the rule is disabled. The texts are in [`storescope_language`] under `rule.<id>`. Classes are named
 //! as in 3.9; in 2.8, most of these methods are in `Log`.
 
-use crate::model::ids::rule_ids;
-use crate::rules;
+use storescope_model::ids::rule_ids;
+use storescope_model::rules;
 
 rules! {
     // The KRaft metadata log

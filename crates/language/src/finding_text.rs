@@ -9,13 +9,13 @@ macro_rules! kinds {
         ///
         /// `build/texts/findings.rs` says which kinds a finding must have. The others are optional.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-        pub(crate) enum FindingText {
+        pub enum FindingText {
             $($(#[$doc])+ $kind,)+
         }
 
         impl FindingText {
             /// Every kind with its prefix.
-            pub(crate) const ALL: &[(Self, &str)] = &[$((Self::$kind, $prefix),)+];
+            pub const ALL: &[(Self, &str)] = &[$((Self::$kind, $prefix),)+];
         }
     };
 }
@@ -87,7 +87,7 @@ kinds! {
 
 impl FindingText {
     /// Returns the key of this kind of text for the finding `id`.
-    pub(crate) fn key(self, id: &str) -> String {
+    pub fn key(self, id: &str) -> String {
         let row = Self::ALL.iter().find(|(kind, _)| *kind == self);
         format!("{}.{id}", row.map_or("", |(_, prefix)| prefix))
     }

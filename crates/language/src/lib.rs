@@ -15,6 +15,8 @@
 //! In the TOML files, a text may have a `lead` before it and `details` after it. Its key gives all
 //! three parts, and its short form is the text alone.
 
+#![cfg_attr(test, allow(clippy::restriction, reason = "tests may panic"))]
+
 pub mod escape;
 pub mod fetched;
 mod finding_text;
@@ -22,12 +24,12 @@ pub mod numbers;
 pub mod sentence;
 mod tables;
 
-pub(crate) use finding_text::FindingText;
+pub use finding_text::FindingText;
 pub use sentence::{Sentence, TextSpan, TextStyle};
 
-use crate::decode::calendar;
-use crate::model::{Facts, Finding};
 use serde::{Deserialize, Serialize};
+use storescope_bytes::decode::calendar;
+use storescope_model::{Facts, Finding};
 use tables::TextTable;
 
 /// A constant for the key of each text, so that a misspelt key does not compile. `why.when` is
@@ -115,12 +117,12 @@ impl Language {
     }
 
     /// Like [`Self::sentence`], but returns `None` if there is no such text.
-    pub(crate) fn find_sentence(self, key: &str, facts: &Facts) -> Option<Sentence> {
+    pub fn find_sentence(self, key: &str, facts: &Facts) -> Option<Sentence> {
         Some(sentence::fill(self.find(key)?, facts, self))
     }
 
     /// Like [`Self::find_sentence`], but without the text's lead and details.
-    pub(crate) fn find_short_form(self, key: &str, facts: &Facts) -> Option<Sentence> {
+    pub fn find_short_form(self, key: &str, facts: &Facts) -> Option<Sentence> {
         self.find_sentence(&format!("{}{key}", tables::SHORT_PREFIX), facts)
             .or_else(|| self.find_sentence(key, facts))
     }
@@ -132,14 +134,14 @@ impl Language {
     }
 
     /// Returns the first of these kinds of text that a finding has.
-    pub(crate) fn finding_text(self, kinds: &[FindingText], finding: &Finding) -> Option<Sentence> {
+    pub fn finding_text(self, kinds: &[FindingText], finding: &Finding) -> Option<Sentence> {
         let mut keys = kinds.iter().map(|kind| kind.key(&finding.id));
         keys.find_map(|key| self.find_sentence(&key, &finding.facts))
     }
 
     /// Describes a finding in one sentence: the first of these kinds of text that it has, or else
     /// the short form of its full text.
-    pub(crate) fn brief_finding(self, kinds: &[FindingText], finding: &Finding) -> Sentence {
+    pub fn brief_finding(self, kinds: &[FindingText], finding: &Finding) -> Sentence {
         self.finding_text(kinds, finding).unwrap_or_else(|| {
             let key = full_text_key(finding);
             match self.find_short_form(&key, &finding.facts) {
@@ -150,7 +152,7 @@ impl Language {
     }
 
     /// Returns a text about a finding, and says so first if its facts presume a repair.
-    pub(crate) fn noting_repair(self, finding: &Finding, text: Sentence) -> Sentence {
+    pub fn noting_repair(self, finding: &Finding, text: Sentence) -> Sentence {
         if finding.is_after_repair() {
             return Sentence::plain(self.text(keys::SUMMARY_AFTER_REPAIR)).then(text);
         }
@@ -167,11 +169,11 @@ impl Language {
     }
 
     /// Formats the day of a time in Unix milliseconds, in UTC: `26 Dec`, or `26 Dec 2026`.
-    pub(crate) fn day(self, ms: i64, with_year: bool) -> String {
+    pub fn day(self, ms: i64, with_year: bool) -> String {
         let (year, month, day) = calendar::date_from_days(ms.div_euclid(calendar::DAY_MS));
         let mut months = (1..).zip(self.text(keys::CALENDAR_MONTHS).split(','));
         let month = months.find_map(|(number, name)| (number == month).then_some(name));
-        let mut facts = crate::facts! { day = day, month = month.unwrap_or("") };
+        let mut facts = storescope_model::facts! { day = day, month = month.unwrap_or("") };
         if with_year {
             facts.insert("year".into(), year.into());
         }

@@ -1,7 +1,7 @@
 //! Formats numbers for users: with grouped digits, as sizes, as durations and as times.
 
-use crate::decode::calendar::{self, DAY_MS};
 use std::borrow::Cow;
+use storescope_bytes::decode::calendar::{self, DAY_MS};
 
 /// The separator between groups of three digits, a narrow no-break space.
 const DIGIT_SEPARATOR: char = '\u{202f}';
@@ -128,7 +128,7 @@ pub fn time_of_day(ms: i64) -> String {
 }
 
 /// Like [`time_of_day`], without the milliseconds.
-pub(crate) fn time_of_day_in_seconds(ms: i64) -> String {
+pub fn time_of_day_in_seconds(ms: i64) -> String {
     let (hours, minutes, seconds, _) = calendar::time_of_day(ms);
     format!("{hours:02}:{minutes:02}:{seconds:02}")
 }

@@ -22,9 +22,9 @@
 //! notice it.
 
 use super::{Language, numbers};
-use crate::language::keys;
-use crate::model::replay::fact::{Fact, FactValue, Facts};
+use crate::keys;
 use std::fmt;
+use storescope_model::replay::fact::{Fact, FactValue, Facts};
 
 /// The style of a span of text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -97,7 +97,7 @@ impl Sentence {
     }
 
     /// Yields each sentence of the text.
-    pub(crate) fn sentences(self) -> impl Iterator<Item = Self> {
+    pub fn sentences(self) -> impl Iterator<Item = Self> {
         let mut rest = self;
         std::iter::from_fn(move || {
             let (first, following) = std::mem::take(&mut rest).split_first_sentence();
@@ -112,7 +112,7 @@ impl Sentence {
     }
 
     /// Returns the [first sentence](Self::first_sentence), and the text after it.
-    pub(crate) fn split_first_sentence(self) -> (Self, Self) {
+    pub fn split_first_sentence(self) -> (Self, Self) {
         let (mut first, mut rest) = (Self::default(), Self::default());
         let mut spans = self.0.into_iter();
         for span in spans.by_ref() {
@@ -421,7 +421,7 @@ fn short_file_name(path: &str) -> (String, Option<String>) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::facts;
+    use storescope_model::facts;
 
     fn spans(template: &str, facts: &Facts) -> Vec<(TextStyle, String)> {
         let clean = |text: &str| text.replace(['\u{202f}', '\u{a0}'], " ");

@@ -1,6 +1,6 @@
 //! Checks that every finding has the texts that it needs, and has them all in one file.
 
-#[path = "../../src/language/finding_text.rs"]
+#[path = "../../crates/language/src/finding_text.rs"]
 mod finding_text;
 
 use super::{Entries, FINDINGS_TABLE};

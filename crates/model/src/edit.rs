@@ -4,13 +4,13 @@
 //! The input store is never modified. [`apply`] returns a new store that shares all unchanged bytes
 //! with it.
 
-use crate::decode::hex;
-use crate::decode::num::u64_of;
-use crate::store::overlay::Overlay;
-use crate::store::{ReadError, Store, StorePath};
 use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::ops::Range;
+use storescope_bytes::decode::hex;
+use storescope_bytes::decode::num::u64_of;
+use storescope_bytes::store::overlay::Overlay;
+use storescope_bytes::store::{ReadError, Store, StorePath};
 
 /// One change to a file or a setting.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -57,7 +57,7 @@ impl Edit {
     }
 
     /// Returns the edits that move every file of the folder `from` into `to`.
-    pub(crate) fn move_files(store: &Store, from: &StorePath, to: &StorePath) -> Vec<Self> {
+    pub fn move_files(store: &Store, from: &StorePath, to: &StorePath) -> Vec<Self> {
         let folder = store.only_folder(from);
         let renames = folder.files().filter_map(|(path, _)| {
             Some(Self::Rename {
@@ -69,13 +69,13 @@ impl Edit {
     }
 
     /// Returns the edit that creates or replaces a file.
-    pub(crate) fn create(path: StorePath, bytes: Vec<u8>) -> Self {
+    pub fn create(path: StorePath, bytes: Vec<u8>) -> Self {
         let bytes = HexBytes(bytes);
         Self::Create { path, bytes }
     }
 
     /// Returns the edit that overwrites a part of a file.
-    pub(crate) fn write(path: StorePath, offset: u64, bytes: Vec<u8>) -> Self {
+    pub fn write(path: StorePath, offset: u64, bytes: Vec<u8>) -> Self {
         Self::Write {
             path,
             offset,

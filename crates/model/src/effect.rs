@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 
 /// When a finding does its harm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum When {
+pub enum When {
     Never,
     Past,
     NextStartup,
@@ -18,7 +18,7 @@ pub(crate) enum When {
 
 /// How strong the evidence for a finding is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Grade {
+pub enum Grade {
     Measured,
     /// The files also have a harmless explanation, so the finding never holds a startup back.
     Guessed,
@@ -26,7 +26,7 @@ pub(crate) enum Grade {
 
 /// What removes the harm of a finding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Cure {
+pub enum Cure {
     Nothing,
     /// A step that the operator may take before the startup.
     Precaution,
@@ -62,7 +62,7 @@ pub(crate) enum Cure {
 
 /// The effect of a finding. No member has a default.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Effect {
+pub struct Effect {
     pub when: When,
     pub harm: Harm,
     pub grade: Grade,
@@ -211,7 +211,7 @@ pub enum ClaimSubject {
 
 impl ClaimSubject {
     /// Returns true if the claim needs more than the files of one simulated startup.
-    pub(crate) fn is_beyond_startup(self) -> bool {
+    pub fn is_beyond_startup(self) -> bool {
         matches!(
             self,
             Self::Version

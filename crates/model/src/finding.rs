@@ -7,17 +7,17 @@ use super::harm::Harm;
 use super::replay::fact::{Fact, Facts};
 use super::replay::trace::{Location, RuleId};
 use super::scope::Scope;
-use crate::decode::properties::has_malformed_unicode_escape;
 use crate::facts;
-use crate::model::ids;
-use crate::store::host::HostDirectory;
-use crate::store::{ReadError, StorePath};
+use crate::ids;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use storescope_bytes::decode::properties::has_malformed_unicode_escape;
+use storescope_bytes::store::host::HostDirectory;
+use storescope_bytes::store::{ReadError, StorePath};
 
 /// The id of the finding that the broker's operating system user lacks a file permission that
 /// startup needs.
-pub(crate) const MIXED_OWNERS: &str = ids::OWNERS_MIXED;
+pub const MIXED_OWNERS: &str = ids::OWNERS_MIXED;
 
 /// How serious a finding is. The most serious sorts first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -32,7 +32,7 @@ pub enum Severity {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Finding {
-    /// An id such as `file.unknown`. Its text key in [`crate::language`] is `finding.<id>`.
+    /// An id such as `file.unknown`. Its text key in [`storescope_language`] is `finding.<id>`.
     pub id: String,
     pub severity: Severity,
     pub place: Option<Location>,
@@ -90,7 +90,7 @@ pub struct Marks {
     pub(crate) action: Option<AdvisedAction>,
     /// The finding stands for the unlisted findings with this id.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) rest_of: Option<String>,
+    pub rest_of: Option<String>,
 }
 
 impl Marks {
@@ -134,7 +134,7 @@ const SPACED: &str = "spaced";
 impl Finding {
     /// Limits a result that lacks findings because of `error`. The store's own record of failed
     /// reads is not enough, because it leaves out the bytes that a capsule did not keep.
-    pub(crate) fn failed_read(error: ReadError) -> Self {
+    pub fn failed_read(error: ReadError) -> Self {
         let path = StorePath::new(&error.file);
         let facts = facts! { path = &path, at = error.offset, why = error.why };
         Self::new(ids::READ_FAILED, Severity::Warning, None, facts)
@@ -149,42 +149,42 @@ impl Finding {
     }
 
     /// States how many messages the finding affects.
-    pub(crate) fn affecting(mut self, messages: u64) -> Self {
+    pub fn affecting(mut self, messages: u64) -> Self {
         self.marks.messages = Some(messages);
         self
     }
 
     /// Returns how many messages the finding affects, if they were counted.
-    pub(crate) fn affected_messages(&self) -> Option<u64> {
+    pub fn affected_messages(&self) -> Option<u64> {
         self.marks
             .messages
             .or_else(|| self.hazard.as_ref()?.messages)
     }
 
     /// Returns true if the finding is about damage in a log, or damage would explain it.
-    pub(crate) fn is_about_log_damage(&self) -> bool {
+    pub fn is_about_log_damage(&self) -> bool {
         use FindingRole::{FollowsLogDamage, LogDamage, MissingLogFile, SkipsLogDamage};
         let roles = [LogDamage, MissingLogFile, FollowsLogDamage, SkipsLogDamage];
         roles.into_iter().any(|role| self.is(role))
     }
 
     /// Marks a finding of a repair plan, for a list of findings about the unchanged store.
-    pub(crate) fn mark_as_after_repair(&mut self) {
+    pub fn mark_as_after_repair(&mut self) {
         self.marks.is_after_repair = true;
     }
 
     /// Marks the finding as one item of another. It only has the values for one command.
-    pub(crate) fn into_item(mut self) -> Self {
+    pub fn into_item(mut self) -> Self {
         self.marks.is_item = true;
         self
     }
 
-    pub(crate) fn is_item(&self) -> bool {
+    pub fn is_item(&self) -> bool {
         self.marks.is_item
     }
 
     /// Turns a finding about retention into a warning that the outage is to blame.
-    pub(crate) fn caused_by_downtime(mut self) -> Self {
+    pub fn caused_by_downtime(mut self) -> Self {
         self.marks.is_caused_by_downtime = true;
         Self {
             severity: Severity::Warning,
@@ -193,7 +193,7 @@ impl Finding {
         }
     }
 
-    pub(crate) fn is_about_expiry(&self) -> bool {
+    pub fn is_about_expiry(&self) -> bool {
         self.is(FindingRole::Expires) || self.is(FindingRole::UnreadExpires)
     }
 
@@ -202,20 +202,20 @@ impl Finding {
     }
 
     /// Returns a key that sorts the most harmful finding first. The table of findings breaks a tie.
-    pub(crate) fn rank(&self) -> Option<(Harm, usize)> {
+    pub fn rank(&self) -> Option<(Harm, usize)> {
         ids::find(&self.id).map(|(position, effect)| (effect.harm, position))
     }
 
-    pub(crate) fn about_preallocated_log(mut self) -> Self {
+    pub fn about_preallocated_log(mut self) -> Self {
         self.marks.is_preallocated = true;
         self
     }
 
-    pub(crate) fn is_about_preallocated_log(&self) -> bool {
+    pub fn is_about_preallocated_log(&self) -> bool {
         self.marks.is_preallocated
     }
 
-    pub(crate) fn is_after_repair(&self) -> bool {
+    pub fn is_after_repair(&self) -> bool {
         self.marks.is_after_repair
     }
 
@@ -243,16 +243,16 @@ impl Finding {
     }
 
     /// Returns what the finding means for the advice.
-    pub(crate) fn effect(&self) -> Option<Effect> {
+    pub fn effect(&self) -> Option<Effect> {
         ids::find(&self.id).map(|(_, effect)| effect)
     }
 
-    pub(crate) fn harm(&self) -> Option<Harm> {
+    pub fn harm(&self) -> Option<Harm> {
         self.effect().map(|effect| effect.harm)
     }
 
     /// Returns true if a service of the broker will hang because of this finding.
-    pub(crate) fn predicts_hang(&self) -> bool {
+    pub fn predicts_hang(&self) -> bool {
         self.is_serious() && self.harm() == Some(Harm::Hang)
     }
 
@@ -261,7 +261,7 @@ impl Finding {
         ids::with_role(role).any(|id| id == self.id)
     }
 
-    pub(crate) fn has_cure(&self, cure: Cure) -> bool {
+    pub fn has_cure(&self, cure: Cure) -> bool {
         self.effect().is_some_and(|effect| effect.cure == cure)
     }
 
@@ -272,12 +272,12 @@ impl Finding {
     }
 
     /// Returns true for a warning or an error that is not [history](Self::history).
-    pub(crate) fn is_serious(&self) -> bool {
+    pub fn is_serious(&self) -> bool {
         self.severity < Severity::Info && !self.history
     }
 
     /// Turns the finding into a note about the broker's [history](Self::history).
-    pub(crate) fn into_history(self) -> Self {
+    pub fn into_history(self) -> Self {
         Self {
             severity: Severity::Info,
             history: true,
@@ -304,7 +304,7 @@ impl Finding {
     }
 
     /// Creates the finding that a directory on the broker's host is absent or has no log.
-    pub(crate) fn empty_directory(directory: &HostDirectory) -> Self {
+    pub fn empty_directory(directory: &HostDirectory) -> Self {
         let facts = facts! {
             key = Fact::word(directory.setting.clone()),
             folder = Fact::path(&directory.path),
@@ -315,14 +315,14 @@ impl Finding {
 
     /// Creates the finding that the broker exits because the setting `key` has an invalid value.
     /// `takes` describes the valid values.
-    pub(crate) fn invalid_setting(key: &str, takes: String) -> Self {
+    pub fn invalid_setting(key: &str, takes: String) -> Self {
         let facts = facts! { key = Fact::word(key.to_owned()), takes = Fact::word(takes) };
         Self::startup_blocker(ids::SETTING_INVALID, None, facts).about(Scope::setting(key))
     }
 
     /// Returns a finding if a value in the settings file has a malformed `\u` escape, which makes
     /// the broker exit.
-    pub(crate) fn malformed_setting(settings: &BTreeMap<String, String>) -> Option<Self> {
+    pub fn malformed_setting(settings: &BTreeMap<String, String>) -> Option<Self> {
         let (key, _) = settings
             .iter()
             .find(|(_, value)| has_malformed_unicode_escape(value))?;
@@ -332,7 +332,7 @@ impl Finding {
 
     /// Creates the finding that the broker exits because the setting `given` requires the setting
     /// `needs`. Both are written as in a configuration file.
-    pub(crate) fn unmet_setting_dependency(given: &'static str, needs: &'static str) -> Self {
+    pub fn unmet_setting_dependency(given: &'static str, needs: &'static str) -> Self {
         Self::startup_blocker(
             ids::SETTING_UNMET,
             None,
@@ -342,14 +342,14 @@ impl Finding {
 
     /// Notes that the finding exists only because a space follows the value of the setting `key`.
     /// The settings file then seems to have the right value.
-    pub(crate) fn caused_by_space(mut self, key: Option<&'static str>) -> Self {
+    pub fn caused_by_space(mut self, key: Option<&'static str>) -> Self {
         self.facts
             .extend(key.map(|key| (SPACED.into(), key.into())));
         self
     }
 
     /// Returns the setting that [`Self::caused_by_space`] has noted.
-    pub(crate) fn spaced_setting(&self) -> Option<&str> {
+    pub fn spaced_setting(&self) -> Option<&str> {
         self.facts.get(SPACED).and_then(Fact::as_text)
     }
 

@@ -2,7 +2,7 @@
 
 use super::{Facts, Finding, Location, Scope, Severity};
 use crate::facts;
-use crate::model::ids;
+use crate::ids;
 use std::collections::BTreeMap;
 
 /// The number of findings of one kind that are listed. Any others are only counted, in one extra
@@ -20,7 +20,7 @@ pub struct FindingCollector {
 
 impl FindingCollector {
     /// Creates a collector without the limit, for findings from which a decision follows.
-    pub(crate) fn unlimited() -> Self {
+    pub fn unlimited() -> Self {
         Self {
             keeps_all: true,
             ..Self::default()
@@ -33,7 +33,7 @@ impl FindingCollector {
     }
 
     /// Like [`Self::add`], for a finding that may be [history](Finding::history).
-    pub(crate) fn add_with_origin(
+    pub fn add_with_origin(
         &mut self,
         id: &'static str,
         severity: Severity,
@@ -46,12 +46,12 @@ impl FindingCollector {
     }
 
     /// Begins a finding with this scope; see [`Finding::about`].
-    pub(crate) fn about(&mut self, scope: Scope) -> NextFinding<'_> {
+    pub fn about(&mut self, scope: Scope) -> NextFinding<'_> {
         self.next_finding().about(scope)
     }
 
     /// Begins a finding that affects this many messages.
-    pub(crate) fn affecting(&mut self, messages: u64) -> NextFinding<'_> {
+    pub fn affecting(&mut self, messages: u64) -> NextFinding<'_> {
         self.next_finding().affecting(messages)
     }
 
@@ -87,7 +87,7 @@ impl FindingCollector {
 
 /// What is stated about the finding that a collector gets next.
 #[must_use]
-pub(crate) struct NextFinding<'c> {
+pub struct NextFinding<'c> {
     collector: &'c mut FindingCollector,
     scopes: Vec<Scope>,
     messages: Option<u64>,

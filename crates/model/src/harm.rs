@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 /// findings, and what a headline names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub(crate) enum Harm {
+pub enum Harm {
     FailedStartup,
     Hang,
     /// Messages are intact, but the broker does not serve them.
@@ -45,7 +45,7 @@ pub(crate) enum Harm {
 
 /// The harms that are about equally serious. A headline names a harm of the worst class.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum HarmClass {
+pub enum HarmClass {
     BrokerFails,
     /// Messages are lost, altered or never served.
     MessagesLost,

@@ -1,16 +1,16 @@
 //! The findings about the past: earlier truncations, and the traces of ordinary operation.
 
 use super::{Finding, Outcome};
-use crate::model::finding::FindingRole;
-use crate::model::ids;
+use crate::finding::FindingRole;
+use crate::ids;
 
 /// The maximum number of truncation findings that are listed of each kind. More would add no
 /// information.
-pub(crate) const MAX_LISTED: usize = 20;
+pub const MAX_LISTED: usize = 20;
 
 /// Returns the finding that best describes an earlier truncation. It prefers a finding whose
 /// truncated data can still be exported.
-pub(crate) fn main_earlier_truncation_finding<'f>(
+pub fn main_earlier_truncation_finding<'f>(
     findings: impl Iterator<Item = &'f Finding>,
 ) -> Option<&'f Finding> {
     findings
@@ -20,7 +20,7 @@ pub(crate) fn main_earlier_truncation_finding<'f>(
 
 /// Returns the number of truncated messages that are still intact on disk, according to a finding
 /// about an earlier truncation.
-pub(crate) fn intact_truncated_message_count(finding: &Finding) -> u64 {
+pub fn intact_truncated_message_count(finding: &Finding) -> u64 {
     finding.marks.messages.unwrap_or(0)
 }
 
@@ -32,7 +32,7 @@ impl Outcome {
 }
 
 /// Appends the findings in `history` whose id and origin do not occur in `findings` yet.
-pub(crate) fn append_new_findings(findings: &mut Vec<Finding>, history: &[Finding]) {
+pub fn append_new_findings(findings: &mut Vec<Finding>, history: &[Finding]) {
     let is_new = |finding: &&Finding| {
         !findings
             .iter()
@@ -44,7 +44,7 @@ pub(crate) fn append_new_findings(findings: &mut Vec<Finding>, history: &[Findin
 
 /// Returns the first finding of each kind of [history](Finding::history). It becomes a note unless
 /// it still keeps messages from a consumer.
-pub(crate) fn summarize<'f>(findings: impl IntoIterator<Item = &'f Finding>) -> Vec<Finding> {
+pub fn summarize<'f>(findings: impl IntoIterator<Item = &'f Finding>) -> Vec<Finding> {
     let mut kinds: Vec<Finding> = Vec::new();
     for finding in findings.into_iter().filter(|finding| finding.history) {
         if finding.id != ids::NOT_LISTED && kinds.iter().all(|known| known.id != finding.id) {

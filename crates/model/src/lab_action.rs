@@ -2,11 +2,11 @@
 //!
 //! An action describes a fault and its location. The bytes that it changes are computed only when
 //! it is applied, so one action can be removed from a list and the others stay valid.
-//! [`crate::lab::faults`] translates each action into byte-level [`super::edit::Edit`]s.
+//! [`storescope_engine::lab::faults`] translates each action into byte-level [`super::edit::Edit`]s.
 
-use crate::decode::num::usize_of;
-use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
+use storescope_bytes::decode::num::usize_of;
+use storescope_bytes::store::StorePath;
 
 /// A simulated write or fault that the user applies to a copy of a store in the crash lab.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

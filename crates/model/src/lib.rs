@@ -1,4 +1,4 @@
-//! Broker-independent types for describing a recovery.
+//! What holds for any broker: the types that describe a recovery, and the traits of a broker.
 //!
 //! Each [`Rule`] that fires is recorded as a [`Step`], with its changes to the store map. The steps
 //! form the [`Trace`], which is a part of the [`Outcome`]. A [`Finding`] is anything else that the
@@ -8,6 +8,7 @@
 //!
 //! | module | purpose |
 //! |---|---|
+//! | `tool` | The version of the running program. |
 //! | `harm` | The kinds of harm, in order of severity. |
 //! | `effect` | What a finding means for the advice. |
 //! | `ids` | The ids of findings and repairs, and other shared ids. |
@@ -22,21 +23,34 @@
 //! | [`retention`] | What retention deletes in the first hour. |
 //! | [`versions`] | The broker versions, and which one to simulate. |
 //! | [`result`] | The outcome, the losses, the plans and the advice. |
+//! | [`server_log`] | Reads and explains a broker's log, and compares it with the simulated startup. |
+//! | [`contents`] | The contents of a store: rows and filters. |
+//! | [`broker`] | The traits that every supported broker implements. |
+//! | [`what_if`] | A startup with other options or edited files. |
+//! | [`evidence`] | All results for a store, and their redaction. |
 
+#![cfg_attr(test, allow(clippy::restriction, reason = "tests may panic"))]
+
+pub mod broker;
+pub mod contents;
 pub mod edit;
-pub(crate) mod effect;
+pub mod effect;
+pub mod evidence;
 pub mod finding;
 pub mod finding_collector;
-pub(crate) mod harm;
-pub(crate) mod history;
+pub mod harm;
+pub mod history;
 pub mod ids;
 pub mod lab_action;
 pub mod replay;
 pub mod result;
 pub mod retention;
 pub mod scope;
-pub(crate) mod unstated;
+pub mod server_log;
+pub mod tool;
+pub mod unstated;
 pub mod versions;
+pub mod what_if;
 
 pub use finding::{Finding, Hazard, Severity, StepReference};
 pub use replay::fact::{Fact, Facts};
@@ -57,12 +71,12 @@ pub struct Progress {
 impl Progress {
     /// Counts `bytes` more bytes as read, without exceeding the total.
     #[inline]
-    pub(crate) fn advance(&mut self, bytes: u64) {
+    pub fn advance(&mut self, bytes: u64) {
         self.bytes = self.bytes.saturating_add(bytes).min(self.of);
     }
 }
 
-/// Builds [`crate::model::Facts`] from `name = value` pairs, converting each value with
+/// Builds [`crate::Facts`] from `name = value` pairs, converting each value with
 /// `Fact::from`.
 #[macro_export]
 macro_rules! facts {
@@ -70,9 +84,9 @@ macro_rules! facts {
         // Using a `dyn Iterator` keeps the binary small. Otherwise `from_iter` and its sorting code
         // would be compiled once per array length.
         let facts: &mut dyn Iterator<Item = _> = &mut [
-            $((std::borrow::Cow::Borrowed(stringify!($name)), $crate::model::Fact::from($value))),*
+            $((std::borrow::Cow::Borrowed(stringify!($name)), $crate::Fact::from($value))),*
         ]
         .into_iter();
-        $crate::model::Facts::from_iter(facts)
+        $crate::Facts::from_iter(facts)
     }};
 }

@@ -2,10 +2,10 @@
 //! kept.
 
 use super::{Finding, Hazard, Severity};
-use crate::decode::calendar::DAY_MS;
-use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use storescope_bytes::decode::calendar::DAY_MS;
+use storescope_bytes::store::StorePath;
 
 /// The reason why retention deletes a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -41,14 +41,14 @@ pub struct RetentionForecast {
 
 impl RetentionForecast {
     /// Counts the log files that are deleted while consumers could still read them.
-    pub(crate) fn log_files_deleted(&self) -> u64 {
+    pub fn log_files_deleted(&self) -> u64 {
         // Kafka's segments end in `.log`, and RocketMQ's commit log files have no extension.
         let is_log = |path: &StorePath| path.name().ends_with(".log") || !path.name().contains('.');
         let deleted = self
             .files
             .iter()
             .filter(|(path, goes)| goes.because != DeletionReason::Useless && is_log(path));
-        crate::decode::num::u64_of(deleted.count())
+        storescope_bytes::decode::num::u64_of(deleted.count())
     }
 
     /// Adds a finding about files that retention deletes. With `is_unexpected`, the finding becomes
@@ -72,7 +72,7 @@ impl RetentionForecast {
 /// The time from a broker's last write to its next startup, in Unix milliseconds. It separates what
 /// the outage costs from what a broker that never stopped would have deleted too.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Downtime {
+pub struct Downtime {
     pub stopped: i64,
     pub startup: i64,
 }

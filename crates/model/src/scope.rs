@@ -1,8 +1,8 @@
 //! The parts of a store that findings, problems and repairs are about.
 
-use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
+use storescope_bytes::store::StorePath;
 
 /// The part of a store that something concerns. It explains nothing outside that part.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -47,33 +47,33 @@ pub enum Scope {
 }
 
 impl Scope {
-    pub(crate) fn partition(folder: &StorePath) -> Self {
+    pub fn partition(folder: &StorePath) -> Self {
         Self::Partition {
             log: folder.clone(),
         }
     }
 
-    pub(crate) fn topic(name: impl Into<String>) -> Self {
+    pub fn topic(name: impl Into<String>) -> Self {
         Self::Topic { name: name.into() }
     }
 
-    pub(crate) fn queue(label: impl Into<String>) -> Self {
+    pub fn queue(label: impl Into<String>) -> Self {
         Self::Queue { name: label.into() }
     }
 
-    pub(crate) fn group(name: impl Into<String>) -> Self {
+    pub fn group(name: impl Into<String>) -> Self {
         Self::Group { name: name.into() }
     }
 
-    pub(crate) fn file(path: &StorePath) -> Self {
+    pub fn file(path: &StorePath) -> Self {
         Self::File { path: path.clone() }
     }
 
-    pub(crate) fn setting(key: impl Into<String>) -> Self {
+    pub fn setting(key: impl Into<String>) -> Self {
         Self::Setting { key: key.into() }
     }
 
-    pub(crate) fn bytes(file: StorePath, range: Range<i64>) -> Self {
+    pub fn bytes(file: StorePath, range: Range<i64>) -> Self {
         Self::Bytes {
             file,
             from: range.start,
@@ -82,7 +82,7 @@ impl Scope {
     }
 
     /// Returns true if both are offsets of the same log, and have one in common.
-    pub(crate) fn overlaps(&self, other: &Self) -> bool {
+    pub fn overlaps(&self, other: &Self) -> bool {
         let range = |scope: &Self| match scope {
             Self::LogRange { log, from, to } => Some((log.clone(), *from..*to)),
             _ => None,
@@ -95,17 +95,17 @@ impl Scope {
     }
 
     /// Returns the byte of the commit log at which a message begins.
-    pub(crate) fn message_at(offset: i64) -> Self {
+    pub fn message_at(offset: i64) -> Self {
         Self::commit_log(offset..offset.saturating_add(1))
     }
 
-    pub(crate) fn commit_log(offsets: Range<i64>) -> Self {
+    pub fn commit_log(offsets: Range<i64>) -> Self {
         Self::bytes(StorePath::new(""), offsets)
     }
 }
 
 /// Returns the first folder of `path` if its name is that of a partition, such as `orders-0`.
-pub(crate) fn partition_folder(path: &str) -> Option<StorePath> {
+pub fn partition_folder(path: &str) -> Option<StorePath> {
     let folder = path.split('/').next()?;
     let (_, number) = folder.rsplit_once('-')?;
     number

@@ -5,10 +5,10 @@ use super::effect::AdvisedAction;
 use super::finding::{Finding, Marks};
 use super::replay::fact::Fact;
 use super::scope::{Scope, partition_folder};
-use crate::store::StorePath;
+use storescope_bytes::store::StorePath;
 
 /// Returns the scopes that the facts name, the most specific first.
-pub(crate) fn scopes_of(finding: &Finding) -> Vec<Scope> {
+pub fn scopes_of(finding: &Finding) -> Vec<Scope> {
     let text = |name| finding.facts.get(name).and_then(Fact::as_text);
     let number = |name| finding.facts.get(name).and_then(Fact::as_number);
     let place = finding.place.as_ref().map(|place| &place.file);
@@ -61,7 +61,7 @@ pub(crate) fn scopes_of(finding: &Finding) -> Vec<Scope> {
 }
 
 /// Returns the marks that earlier releases kept among the facts.
-pub(crate) fn marks_of(finding: &Finding) -> Marks {
+pub fn marks_of(finding: &Finding) -> Marks {
     let facts = &finding.facts;
     let text = |name| facts.get(name).and_then(Fact::as_text);
     let count = |name| u64::try_from(facts.get(name)?.as_number()?).ok();

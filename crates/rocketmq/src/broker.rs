@@ -1,105 +1,45 @@
-//! RocketMQ support: simulates one broker startup on a store, from `load()` until dispatch has
-//! caught up, and analyses the result.
-//!
-//! This file implements [`crate::broker::BrokerModel`]. Each module may import only the modules
-//! above it in the table; a test enforces that.
-//!
-//! | module | contents |
-//! |---|---|
-//! | `ids` | the ids of findings and repairs |
-//! | [`format`](mod@format) | byte formats and the directory layout |
-//! | [`rules`] | the decision table of recovery |
-//! | [`release`] | the supported releases and how their behaviour differs |
-//! | [`options`] | the broker's settings |
-//! | [`startup`] | the simulation of the broker's startup procedures |
-//! | `records` | reading the commit log, also after damage |
-//! | `known_lines` | the meaning of the broker's log lines and exceptions |
-//! | [`contents`] | browsing and searching the data in a store |
-//! | [`open`] | assembling a store from the input files |
-//! | `history` | which topics an operator has deleted, created again or reduced |
-//! | `former_messages` | which messages belong to a deleted topic, or to a queue that began again |
-//! | `outlived_queues` | the queues that a slave keeps after their topic was deleted |
-//! | [`analysis`] | analysis of the result: losses, hazards and byte totals |
-//! | `earlier_truncation` | the traces of a truncation by an earlier startup |
-//! | [`timer`] | recovery of the timer wheel, and its effect on scheduled messages |
-//! | [`consumer_offsets`] | the offsets at which consumers resume |
-//! | `rehearsal` | whether every reader gets through after the startup |
-//! | `redelivery` | delayed and transactional messages that are delivered twice after a crash |
-//! | `early_delivery` | delayed messages that are delivered before they are due |
-//! | `offset_resets` | queues that restart at offset 0 |
-//! | `delay_offsets` | whether `delayOffset.json` agrees with the log |
-//! | [`check`] | validation of the entire store, including the parts that recovery skips |
-//! | [`repairs`] | repairs that reduce message loss when applied before startup |
-//! | `advisor` | what applications receive after a startup |
-//! | `salvage` | export of messages and the comparison of replicas |
-//! | [`writing`] | simulated writes and power failures between two startups |
-//!
-//! Batch queues, the messages of compacted topics and the contents of a RocksDB copy of the queues
-//! are not simulated. [`open::auxiliary`] detects them and reports how they limit the verdict.
+//! Implements the traits of a broker for RocketMQ.
 
-mod advisor;
-pub mod analysis;
-pub mod check;
-pub mod consumer_offsets;
-pub mod contents;
-mod delay_offsets;
-mod earlier_truncation;
-mod early_delivery;
-pub mod format;
-mod former_messages;
-mod history;
-mod ids;
-mod known_lines;
-mod offset_resets;
-pub mod open;
-pub mod options;
-mod outlived_queues;
-mod records;
-mod redelivery;
-pub(crate) mod rehearsal;
-pub mod release;
-pub mod repairs;
-pub mod rules;
-mod salvage;
-pub mod startup;
-pub mod timer;
-pub mod writing;
-
-use crate::broker::advisor::StartupImpactAnalyzer;
-use crate::broker::identity::{DirectoryEvidence, SettingsEvidence};
-use crate::broker::salvage::Salvager;
-use crate::broker::{
+use crate::contents::inspect::settings_of;
+use crate::open::detect_version::detect_version;
+use crate::options::uses_dledger;
+use crate::release::Release;
+use crate::{
+    advisor, analysis, check, consumer_offsets, contents, delay_offsets, early_delivery, format,
+    ids, known_lines, open, options, redelivery, release, repairs, salvage, timer, writing,
+};
+use std::collections::BTreeSet;
+use storescope_bytes::decode::FieldTree;
+use storescope_bytes::store::host::{HostDirectory, MisplacedLog};
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_model::broker::advisor::StartupImpactAnalyzer;
+use storescope_model::broker::identity::{DirectoryEvidence, SettingsEvidence};
+use storescope_model::broker::salvage::Salvager;
+use storescope_model::broker::{
     self, BadRequest, BrokerConf, BrowseContext, LogRecordSpan, RecoveryOptions, RecoveryResult,
     RequiredAccessLookup,
 };
-use crate::contents::consumer_offsets::ConsumerOffsets;
-use crate::contents::filter::Filter;
-use crate::contents::rows::{
+use storescope_model::contents::consumer_offsets::ConsumerOffsets;
+use storescope_model::contents::filter::Filter;
+use storescope_model::contents::rows::{
     EntryRow, KeyQuery, KeyQueryResult, LogScanProgress, MessageDetails, MessageRow, PullRequest,
     PullResponse, QueueOrIndexEntryList, ScanPosition,
 };
-use crate::decode::FieldTree;
-use crate::model::edit::Edit;
-use crate::model::lab_action::{SimulatedMessageSpec, UnflushedRange, WriteStage};
-use crate::model::replay::map::LaneKind;
-use crate::model::replay::sub_steps::{SubStepRange, SubSteps};
-use crate::model::replay::trace::StoreSnapshotPoint;
-use crate::model::result::check_report::CheckReport;
-use crate::model::result::losses::Loss;
-use crate::model::result::outcome::{BrokerInfo, Outcome};
-use crate::model::result::plan::Repair;
-use crate::model::result::preview::StartupPreview;
-use crate::model::retention::RetentionForecast;
-use crate::model::versions::matrix;
-use crate::model::versions::release::ReleaseGroups;
-use crate::model::{Finding, Location, Progress};
-use crate::server_log::RecoveryLogMarkers;
-use crate::store::host::{HostDirectory, MisplacedLog};
-use crate::store::{ReadAt, ReadError, Store, StorePath};
-use contents::inspect::settings_of;
-use open::detect_version::detect_version;
-use release::Release;
-use std::collections::BTreeSet;
+use storescope_model::edit::Edit;
+use storescope_model::lab_action::{SimulatedMessageSpec, UnflushedRange, WriteStage};
+use storescope_model::replay::map::LaneKind;
+use storescope_model::replay::sub_steps::{SubStepRange, SubSteps};
+use storescope_model::replay::trace::StoreSnapshotPoint;
+use storescope_model::result::check_report::CheckReport;
+use storescope_model::result::losses::Loss;
+use storescope_model::result::outcome::{BrokerInfo, Outcome};
+use storescope_model::result::plan::Repair;
+use storescope_model::result::preview::StartupPreview;
+use storescope_model::retention::RetentionForecast;
+use storescope_model::server_log::RecoveryLogMarkers;
+use storescope_model::versions::matrix;
+use storescope_model::versions::release::ReleaseGroups;
+use storescope_model::{Finding, Location, Progress};
 
 /// The RocketMQ implementation of the broker interface.
 pub struct RocketMq;
@@ -255,7 +195,7 @@ impl broker::StoreDetector for RocketMq {
         open::parts::paths_omitted_from_input(store)
     }
 
-    fn known_log_lines(&self) -> Option<crate::server_log::LogCatalog> {
+    fn known_log_lines(&self) -> Option<storescope_model::server_log::LogCatalog> {
         Some(known_lines::catalog())
     }
 
@@ -268,15 +208,9 @@ impl broker::StoreDetector for RocketMq {
     }
 }
 
-/// DLedger keeps its log in a directory of its own, and not in `storePathCommitLog`.
-fn uses_dledger(options: &RecoveryOptions) -> bool {
-    let setting = options.settings.get("enableDLegerCommitLog");
-    setting.is_some_and(|value| value.eq_ignore_ascii_case("true"))
-}
-
 /// Adds to `recovery` what happens to timer, delayed and transactional messages after startup. A
 /// failed read ends only the analysis that made it. The store records the failure, and
-/// `brokers::failed_read_findings` reports it.
+/// the analysis reports it.
 fn analyse_deferred_delivery(
     store: &Store,
     recovery: &mut RecoveryResult,
@@ -379,7 +313,7 @@ impl broker::StartupSimulator for RocketMq {
     }
 
     fn all_releases_with_test_status(&self) -> Vec<matrix::TestedRelease> {
-        matrix::parse_release_test_table(include_str!("../../docs/releases/rocketmq.tsv"))
+        matrix::parse_release_test_table(include_str!("../releases.tsv"))
     }
 
     fn releases_that_can_start(&self, store: &Store) -> ReleaseGroups {

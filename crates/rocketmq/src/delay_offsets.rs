@@ -19,16 +19,16 @@ use super::redelivery::are_delay_offsets_lost;
 use super::release::{Release, SupportedRelease};
 use super::startup::metadata::config;
 use super::startup::record::delay_levels::DelayLevels;
-use crate::broker::RecoveryResult;
-use crate::contents::consumer_offsets::LogEnds;
-use crate::decode::num::pos_of;
-use crate::facts;
-use crate::model::edit::{Edit, HexBytes};
-use crate::model::result::plan::Repair;
-use crate::model::{Fact, Finding, Location, Outcome, Severity};
-use crate::rocketmq::ids;
-use crate::store::{ReadError, Store};
+use crate::ids;
 use std::collections::BTreeMap;
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::broker::RecoveryResult;
+use storescope_model::contents::consumer_offsets::LogEnds;
+use storescope_model::edit::{Edit, HexBytes};
+use storescope_model::facts;
+use storescope_model::result::plan::Repair;
+use storescope_model::{Fact, Finding, Location, Outcome, Severity};
 
 /// How far the delivery progress in `delayOffset.json` may be from the last write to the log. The
 /// broker saves the file every 10 seconds, so a crash cannot explain a much larger difference.

@@ -15,12 +15,12 @@ use super::options::Settings;
 use super::release::Release;
 use super::startup::metadata::config;
 use super::startup::record::delay_levels::DelayLevels;
-use crate::broker::RecoveryResult;
-use crate::decode::num::pos_of;
-use crate::model::{Fact, Finding, Outcome};
-use crate::rocketmq::ids;
-use crate::store::{ReadError, Store};
+use crate::ids;
 use std::ops::{Range, RangeInclusive};
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::broker::RecoveryResult;
+use storescope_model::{Fact, Finding, Outcome};
 
 const DUE_TIME_LOST: &str = ids::HAZARD_DELIVERY_TIME;
 

@@ -12,10 +12,10 @@ use super::history::{History, first_entries};
 use super::ids;
 use super::records;
 use super::release::SupportedRelease;
-use crate::facts;
-use crate::model::{Fact, Finding, Location, Scope, Severity};
-use crate::store::{ReadError, ReadWindow, Store};
 use std::collections::BTreeMap;
+use storescope_bytes::store::{ReadError, ReadWindow, Store};
+use storescope_model::facts;
+use storescope_model::{Fact, Finding, Location, Scope, Severity};
 
 /// Where the present queues of one topic begin in the log.
 #[derive(Default)]

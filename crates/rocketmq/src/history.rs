@@ -9,12 +9,12 @@ use super::format::consume_queue::{self, UNIT_U64, Unit};
 use super::format::{fastjson, layout, topics};
 use super::release::SupportedRelease;
 use super::startup::metadata::config::{self, LoadedConfig};
-use crate::broker::RecoveryOptions;
-use crate::decode::Cursor;
-use crate::decode::num::long_len;
-use crate::rocketmq::options::is_role_unknown;
-use crate::store::{ReadError, Store, StorePath, read_at_most};
+use crate::options::is_role_unknown;
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::long_len;
+use storescope_bytes::store::{ReadError, Store, StorePath, read_at_most};
+use storescope_model::broker::RecoveryOptions;
 
 /// A send that the broker had already accepted can be stored just after a change.
 const IN_FLIGHT_MS: i64 = 100;

@@ -1,6 +1,6 @@
 //! The ids of RocketMQ's repairs, together with the shared ids.
 
-pub(crate) use crate::model::ids::*;
+pub(crate) use storescope_model::ids::*;
 
 pub(crate) const REPAIR_ABORT_AWAY: &str = "abort-away";
 pub(crate) const REPAIR_ABORT_THERE: &str = "abort-there";

@@ -15,13 +15,13 @@ use super::records;
 use super::release::Release;
 use super::startup::metadata::config;
 use super::startup::rocksdb_store::rocksdb_queues;
-use crate::broker::advisor::SimulatedStartup;
-use crate::decode::num::pos_of;
-use crate::facts;
-use crate::model::{Fact, Finding, Scope, Severity};
-use crate::rocketmq::ids;
-use crate::store::{ReadError, Store};
+use crate::ids;
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::broker::advisor::SimulatedStartup;
+use storescope_model::facts;
+use storescope_model::{Fact, Finding, Scope, Severity};
 
 /// The queues of the input that restart at offset 0.
 #[derive(Default)]

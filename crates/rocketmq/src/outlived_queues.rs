@@ -10,11 +10,11 @@ use super::format::layout::{self, QueueKey};
 use super::format::{message, topics};
 use super::history::History;
 use super::options::Settings;
-use crate::decode::num::long_of;
-use crate::decode::{Cursor, java};
-use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeMap;
 use std::ops::Range;
+use storescope_bytes::decode::num::long_of;
+use storescope_bytes::decode::{Cursor, java};
+use storescope_bytes::store::{ReadError, Store, StorePath};
 
 /// The queues of an input store, as far as they were asked about.
 pub(crate) struct OutlivedQueues<'s> {

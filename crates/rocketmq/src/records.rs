@@ -10,25 +10,23 @@
 //!
 //! The contents of such a record may still be damaged.
 
-use crate::decode::crc::rocketmq_crc32;
-use crate::decode::num::{long_of, pos_of, u32_bits, u64_of, usize_of};
-use crate::decode::{Cursor, CursorError};
-use crate::model::Location;
-use crate::rocketmq::format::layout::{FileRole, Layout};
-use crate::rocketmq::format::message::{
+use crate::format::layout::{FileRole, Layout};
+use crate::format::message::{
     self, FRAME_LEN, Frame, MessageVersion, RecordHeaderAndBody, RecordParseError,
     TopicAndProperties, Transaction,
 };
-use crate::rocketmq::format::topics;
-use crate::rocketmq::startup::record::check_message::RecordCheckOptions;
-use crate::rocketmq::startup::record::log_walker::LogWalker;
-use crate::rocketmq::startup::record::run_totals::RunTotals;
-use crate::rocketmq::startup::record::summary::{
-    RecordSummaries, RecordSummary, integrity_options,
-};
-use crate::store::stripes::RecordTotals as _;
-use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use crate::format::topics;
+use crate::startup::record::check_message::RecordCheckOptions;
+use crate::startup::record::log_walker::LogWalker;
+use crate::startup::record::run_totals::RunTotals;
+use crate::startup::record::summary::{RecordSummaries, RecordSummary, integrity_options};
 use std::ops::Range;
+use storescope_bytes::decode::crc::rocketmq_crc32;
+use storescope_bytes::decode::num::{long_of, pos_of, u32_bits, u64_of, usize_of};
+use storescope_bytes::decode::{Cursor, CursorError};
+use storescope_bytes::store::stripes::RecordTotals as _;
+use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use storescope_model::Location;
 
 /// The size of a record with no body, topic or properties.
 pub const MIN_RECORD_SIZE: i64 = 91;
@@ -803,10 +801,10 @@ pub fn checksums_nearly_match(stored: u32, computed: u32) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::rocketmq::format::layout;
-    use crate::rocketmq::startup::record::check_message::tests::encode_message;
-    use crate::store::cache::Cache;
+    use crate::format::layout;
+    use crate::startup::record::check_message::tests::encode_message;
     use std::rc::Rc;
+    use storescope_bytes::store::cache::Cache;
 
     const FILE_BYTES: i64 = 1 << 20;
 

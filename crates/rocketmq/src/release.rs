@@ -27,12 +27,12 @@
 //! One difference is not modelled: up to 4.9.1, retention counts the disk space reserved for root
 //! as free, so it begins slightly later than predicted.
 //!
-//! `docs/releases/rocketmq.tsv` records which real releases were tested, and when.
+//! `crates/rocketmq/releases.tsv` records which real releases were tested, and when.
 
 use super::format::layout;
 use super::rules;
-use crate::model::result::outcome::{BrokerInfo, LogEntryKind};
-use crate::model::versions::release::{self, RuleSetVersions};
+use storescope_model::result::outcome::{BrokerInfo, LogEntryKind};
+use storescope_model::versions::release::{self, RuleSetVersions};
 
 /// A RocketMQ version such as `4.9.3`, together with the supported release whose recovery behaviour
 /// is simulated for it.
@@ -440,7 +440,7 @@ pub static BROKER_INFO: BrokerInfo = BrokerInfo {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::versions::release::ReleaseRuleSet as _;
+    use storescope_model::versions::release::ReleaseRuleSet as _;
 
     #[test]
     fn unlisted_version_uses_the_rules_of_its_release_range() {

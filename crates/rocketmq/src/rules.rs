@@ -3,14 +3,14 @@
 //!
 //! The simulation checks each rule at the point where the branch is decided. If the rule is
 //! disabled or absent from the release, the branch is not taken. The user-facing texts are in
-//! [`crate::language`], under `rule.<id>`.
+//! [`storescope_language`], under `rule.<id>`.
 
-use crate::model::ids::rule_ids;
-use crate::model::replay::rule::RuleCitation;
-use crate::model::replay::trace::RuleId;
-pub use crate::model::versions::release::ActiveRules;
-use crate::rules;
 use std::collections::BTreeMap;
+use storescope_model::ids::rule_ids;
+use storescope_model::replay::rule::RuleCitation;
+use storescope_model::replay::trace::RuleId;
+use storescope_model::rules;
+pub use storescope_model::versions::release::ActiveRules;
 
 rules! {
     // Files that the broker reads before it opens its store

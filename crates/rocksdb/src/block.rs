@@ -13,9 +13,9 @@
 //! Source: `Block`, `DataBlockIter`, `UncompressBlockData`.
 
 use super::varint::SliceReader;
-use crate::decode::num::{u64_of, usize_of};
 use std::io::Read as _;
 use std::ops::Range;
+use storescope_bytes::decode::num::{u64_of, usize_of};
 
 /// A decoded block, whose entries can be accessed by index.
 #[derive(Default)]

@@ -15,6 +15,8 @@
 //! Keys and values are opaque here. Merge operators, blobs and partitioned indexes, which RocketMQ
 //! does not use, are reported as [`DamageKind::NotKnown`].
 
+#![cfg_attr(test, allow(clippy::restriction, reason = "tests may panic"))]
+
 pub mod block;
 pub mod entries;
 pub mod manifest;
@@ -23,11 +25,11 @@ pub mod table;
 pub mod varint;
 pub mod write_ahead;
 
-use crate::store::{ReadError, Store, StorePath};
 use entries::MergedEntries;
 use manifest::{Manifest, TableSessions};
 use std::collections::BTreeMap;
 use std::rc::Rc;
+use storescope_bytes::store::{ReadError, Store, StorePath};
 use table::Table;
 use write_ahead::{Memtable, WalRecoveryMode};
 
@@ -159,12 +161,12 @@ impl Database {
     }
 
     /// Returns the first write-ahead log in which opening has skipped damaged changes.
-    pub(crate) fn skipped_log(&self) -> Option<&StorePath> {
+    pub fn skipped_log(&self) -> Option<&StorePath> {
         self.skipped_log.as_ref()
     }
 
     /// Verifies the checksums of each column family's newest blocks, up to `max_bytes` of them.
-    pub(crate) fn verify_newest_tables(&self, max_bytes: u64) -> DatabaseResult<()> {
+    pub fn verify_newest_tables(&self, max_bytes: u64) -> DatabaseResult<()> {
         for family in self.families.values() {
             let mut budget = max_bytes;
             for table in family.tables.iter().rev() {

@@ -18,9 +18,9 @@
 use super::record_log::{NextRecord, RecordLog};
 use super::varint::SliceReader;
 use super::{DamageKind, DatabaseResult, damaged_file_error};
-use crate::decode::num::usize_of;
-use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
+use storescope_bytes::decode::num::usize_of;
+use storescope_bytes::store::{Store, StorePath};
 
 /// The most bytes that are read from `CURRENT`, which holds only a file name.
 const MAX_CURRENT_BYTES: u64 = 1 << 10;

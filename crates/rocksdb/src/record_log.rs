@@ -13,8 +13,8 @@
 //! Source: `log::Reader::ReadRecord`.
 
 use super::varint::masked_crc;
-use crate::decode::num::{u64_of, usize_of};
-use crate::store::{ReadAt, ReadError};
+use storescope_bytes::decode::num::{u64_of, usize_of};
+use storescope_bytes::store::{ReadAt, ReadError};
 
 const BLOCK_BYTES: u64 = 32 << 10;
 const HEADER_BYTES: usize = 7;

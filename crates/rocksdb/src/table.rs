@@ -16,10 +16,10 @@
 use super::block::{self, Block, ValueEncoding};
 use super::varint::{SliceReader, masked_crc};
 use super::{DamageKind, DatabaseError, DatabaseResult, damaged_file_error};
-use crate::decode::num::{u64_of, usize_of};
-use crate::store::{ReadAt, ReadError, Store, StorePath};
 use std::cell::RefCell;
 use std::rc::Rc;
+use storescope_bytes::decode::num::{u64_of, usize_of};
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
 
 /// An open table file.
 pub struct Table {

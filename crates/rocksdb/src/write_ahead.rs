@@ -12,9 +12,9 @@ use super::manifest::{self, Manifest};
 use super::record_log::{NextRecord, RecordLog};
 use super::varint::SliceReader;
 use super::{DamageKind, DatabaseResult, damaged_file_error};
-use crate::decode::num::usize_of;
-use crate::store::{ReadAt, Store, StorePath};
 use std::collections::BTreeMap;
+use storescope_bytes::decode::num::usize_of;
+use storescope_bytes::store::{ReadAt, Store, StorePath};
 
 /// How RocksDB handles a corrupt write-ahead log (`wal_recovery_mode`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,19 +1,21 @@
-//! Reads the TOML files in `src/language/texts/`, in which each key has an English and a Chinese
-//! text. `build.rs` compiles the texts into the library, and the site build writes those that the
-//! page fetches. No program opens the TOML files at run time.
+//! The texts of storescope. Each key in the TOML files of `data/` has an English and a Chinese text.
+//!
+//! Only builds read those files: `storescope-language` compiles the texts in, and the site's build
+//! writes those that the page fetches.
 
-mod findings;
+#![cfg_attr(test, allow(clippy::restriction, reason = "tests may panic"))]
 
-use crate::Result;
+pub mod prose;
+
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// The folder of the texts, relative to the package.
-pub const FOLDER: &str = "src/language/texts";
-/// The table that lists the findings, relative to the package.
-pub const FINDINGS_TABLE: &str = "src/model/ids/findings.rs";
+type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
+
+/// The folder of the TOML files.
+pub const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/data");
 /// The start of the key under which a text is stored without its lead and its details.
 pub const SHORT_PREFIX: &str = "short.";
 
@@ -24,7 +26,7 @@ const EMBEDDED_TEXTS_FILE: &str = "page/start.toml";
 /// One table of a TOML file.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Entry {
+pub struct Entry {
     en: String,
     zh: String,
     /// The words before the text, which its short form leaves out.
@@ -35,9 +37,9 @@ struct Entry {
     details: Part,
     /// True if a finding's own text says what to do, so that it needs no separate advice.
     #[serde(default)]
-    says_what_to_do: bool,
+    pub says_what_to_do: bool,
     #[serde(skip)]
-    file: PathBuf,
+    pub file: PathBuf,
 }
 
 /// A part of a text. One language may need no such part.
@@ -48,7 +50,8 @@ struct Part {
     zh: Option<String>,
 }
 
-type Entries = BTreeMap<String, Entry>;
+/// The texts by key.
+pub type Entries = BTreeMap<String, Entry>;
 
 /// The templates of one language, by key.
 pub type Sentences = BTreeMap<String, String>;
@@ -61,15 +64,14 @@ pub struct TextTables {
     pub chinese: Sentences,
 }
 
-/// Reads and checks the texts of the package in `root`.
-pub fn read(root: &Path) -> Result<TextTables> {
+/// Reads all texts.
+pub fn read() -> Result<Entries> {
     let mut entries = Entries::new();
-    for path in toml_files(&root.join(FOLDER))? {
-        let name = path.strip_prefix(root)?;
+    for path in toml_files(Path::new(FOLDER))? {
+        let name = path.strip_prefix(FOLDER)?;
         add_file(&mut entries, name, &fs::read_to_string(&path)?)?;
     }
-    findings::check(&fs::read_to_string(root.join(FINDINGS_TABLE))?, &entries)?;
-    Ok(tables(&entries))
+    Ok(entries)
 }
 
 fn toml_files(folder: &Path) -> std::io::Result<Vec<PathBuf>> {
@@ -86,7 +88,8 @@ fn toml_files(folder: &Path) -> std::io::Result<Vec<PathBuf>> {
     Ok(files)
 }
 
-fn add_file(entries: &mut Entries, file: &Path, source: &str) -> Result<()> {
+/// Adds the texts in `source`. It is an error if another file has one of its keys.
+pub fn add_file(entries: &mut Entries, file: &Path, source: &str) -> Result<()> {
     let name = file.display();
     let parsed: Entries = toml::from_str(source).map_err(|error| format!("{name}: {error}"))?;
     for (key, mut entry) in parsed {
@@ -98,7 +101,8 @@ fn add_file(entries: &mut Entries, file: &Path, source: &str) -> Result<()> {
     Ok(())
 }
 
-fn tables(entries: &Entries) -> TextTables {
+/// Joins the parts of each text, and sorts the texts into their tables.
+pub fn tables(entries: &Entries) -> TextTables {
     let mut tables = TextTables::default();
     for (key, entry) in entries {
         let Entry { lead, details, .. } = entry;

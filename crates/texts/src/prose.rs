@@ -1,5 +1,4 @@
-//! Styles the paragraphs of the essays. The build of the site compiles this file too, so it uses
-//! nothing else of the library.
+//! Styles the paragraphs of the essays, for the page and for the site's build.
 
 /// Returns the class that gives a bold word the colour of its part in the figures.
 pub fn colour_of(words: &str) -> &'static str {

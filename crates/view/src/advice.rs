@@ -1,13 +1,13 @@
 //! The advice and the problems of a diagnosis, for the JSON output and the `check` command.
 
 use super::summary::{Diagnosed, Invocation, stated_premises, summary, with_diagnosis};
-use crate::advice::Problem;
-use crate::language::{Language, Sentence};
-use crate::model::result::advice::{Advice, StatedLoss, StatedProblem};
-use crate::model::result::claim::StatedClaim;
-use crate::model::result::plan::Plan;
-use crate::model::{Finding, Location, Outcome, Scope};
-use crate::store::StorePath;
+use storescope_advice::Problem;
+use storescope_bytes::store::StorePath;
+use storescope_language::{Language, Sentence};
+use storescope_model::result::advice::{Advice, StatedLoss, StatedProblem};
+use storescope_model::result::claim::StatedClaim;
+use storescope_model::result::plan::Plan;
+use storescope_model::{Finding, Location, Outcome, Scope};
 
 impl Diagnosed<'_> {
     /// Returns the `advice` member of the JSON output. The commands of its steps name the store as

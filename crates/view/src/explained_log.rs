@@ -1,13 +1,13 @@
 //! Turns the explanation of a log into sentences and JSON.
 
-use crate::facts;
-use crate::language::{Language, Sentence, TextStyle, keys};
-use crate::model::result::outcome::SCHEMA;
-use crate::model::{Facts, Severity};
-use crate::server_log::explain::{
+use serde_json::{Value, json};
+use storescope_language::{Language, Sentence, TextStyle, keys};
+use storescope_model::facts;
+use storescope_model::result::outcome::SCHEMA;
+use storescope_model::server_log::explain::{
     ExplainedLine, LogExplanation, LoggedNode, LoggedStartup, Relevance,
 };
-use serde_json::{Value, json};
+use storescope_model::{Facts, Severity};
 
 /// Names the most important cause, or says why nothing needs attention.
 pub fn headline(log: &LogExplanation, language: Language) -> Sentence {

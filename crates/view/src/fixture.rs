@@ -2,15 +2,15 @@
 //! and 1000 bytes, a corrupt message at offset 3000, one queue that is ahead of the log, one that
 //! lags, and an index file that recovery deletes.
 
-use crate::facts;
-use crate::model::replay::map::{Lane, LaneKind, MapFile, StoreMap};
-use crate::model::replay::rule::{Phase, StepKind};
-use crate::model::replay::trace::{LaneEnd, LaneMove, Mark};
-use crate::model::result::outcome::{
+use storescope_bytes::store::StorePath;
+use storescope_model::facts;
+use storescope_model::replay::map::{Lane, LaneKind, MapFile, StoreMap};
+use storescope_model::replay::rule::{Phase, StepKind};
+use storescope_model::replay::trace::{LaneEnd, LaneMove, Mark};
+use storescope_model::result::outcome::{
     Amount, BeforeAfter, BrokerInfo, BrokerUsed, EntryCounts, Ledger, LogEntryKind, Outcome,
 };
-use crate::model::{Change, Facts, Location, Step, Trace};
-use crate::store::StorePath;
+use storescope_model::{Change, Facts, Location, Step, Trace};
 
 static BROKER_INFO: BrokerInfo = BrokerInfo {
     name: "RocketMQ",

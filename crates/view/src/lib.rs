@@ -1,7 +1,7 @@
 //! Turns results into the boxes, rows and sentences that the page, the command line and reports
-//! show. This module needs no browser, even for its tests.
+//! show. This crate needs no browser, even for its tests.
 //!
-//! This module depends neither on a specific broker, whose rules arrive as data, nor on the DOM.
+//! It depends neither on a specific broker, whose rules arrive as data, nor on the DOM.
 //! Boxes are plain numbers, and colours are values such as [`Tone::Lost`]. A view only renders what
 //! is computed here.
 //!
@@ -9,6 +9,7 @@
 //!
 //! | module | purpose |
 //! |---|---|
+//! | [`course`] | The outline of the essays, their figures, and lessons. |
 //! | `fixture` | An outcome for unit tests. |
 //! | [`common`] | Building blocks that several views share. |
 //! | [`browse`] | Files, partitions, queues, messages and bytes, and their filters. |
@@ -26,12 +27,19 @@
 //! | [`prediction`] | The question about a sample whose result is hidden. |
 //! | [`explained_log`] | The explanation of a log without its store. |
 //! | [`text`] | An outcome as lines of text for the command line. |
+//! | [`report`] | The evidence as a document, and repair scripts. |
+//! | [`capsule`] | Small files with the evidence, which open in place of the store. |
+//! | [`protocol`] | The messages between the page and its workers. |
+
+#![cfg_attr(test, allow(clippy::restriction, reason = "tests may panic"))]
 
 pub mod advice;
 pub mod browse;
+pub mod capsule;
 pub mod cluster;
 pub mod common;
 pub mod compare;
+pub mod course;
 pub mod diagram;
 pub mod essay;
 pub mod explained_log;
@@ -41,6 +49,8 @@ pub mod layout;
 pub mod navigation;
 pub mod prediction;
 pub mod problems;
+pub mod protocol;
+pub mod report;
 pub mod results;
 pub mod summary;
 pub mod text;

@@ -4,9 +4,9 @@ use super::common::steps;
 use super::layout::selection;
 use super::summary::consequence;
 use crate::course::lesson::{AnswerChoice, Lesson, LocalizedText};
-use crate::language::{Language, keys};
-use crate::model::Outcome;
 use serde_json::Value;
+use storescope_language::{Language, keys};
+use storescope_model::Outcome;
 
 /// The text keys of the choices, which are also their values.
 const CHOICES: [&str; 4] = [

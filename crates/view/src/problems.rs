@@ -2,27 +2,25 @@
 
 use super::diagram::{DiagramInput, damage};
 use super::summary::{Diagnosed, Summary, Warning};
-pub use crate::advice::check::ProblemClass;
-use crate::decode::num::pos_of;
-use crate::facts;
-use crate::language::{FindingText, Language, Sentence, keys};
-use crate::model::finding::FindingRole;
-use crate::model::result::check_report::CheckReport;
-use crate::model::result::claim::{ClaimState, ClaimSubject};
-use crate::model::result::plan::Plan;
-use crate::model::{Fact, Finding, Outcome, Severity, ids};
 use std::collections::BTreeSet;
+pub use storescope_advice::check::ProblemClass;
+use storescope_bytes::decode::num::pos_of;
+use storescope_language::{FindingText, Language, Sentence, keys};
+use storescope_model::facts;
+use storescope_model::finding::FindingRole;
+use storescope_model::result::check_report::CheckReport;
+use storescope_model::result::claim::{ClaimState, ClaimSubject};
+use storescope_model::result::plan::Plan;
+use storescope_model::{Fact, Finding, Outcome, Severity, ids};
 
-impl ProblemClass {
-    /// Returns the text key of the heading.
-    pub fn heading_key(self) -> &'static str {
-        match self {
-            Self::AffectsStartup => keys::PROBLEMS_AFFECTS_STARTUP,
-            Self::Other => keys::PROBLEMS_OTHER,
-            Self::Corrected => keys::PROBLEMS_CORRECTED,
-            Self::History => keys::PROBLEMS_HISTORY,
-            Self::Note => keys::PROBLEMS_NOTES,
-        }
+/// Returns the text key of the heading for a class of problems.
+pub fn heading_key(class: ProblemClass) -> &'static str {
+    match class {
+        ProblemClass::AffectsStartup => keys::PROBLEMS_AFFECTS_STARTUP,
+        ProblemClass::Other => keys::PROBLEMS_OTHER,
+        ProblemClass::Corrected => keys::PROBLEMS_CORRECTED,
+        ProblemClass::History => keys::PROBLEMS_HISTORY,
+        ProblemClass::Note => keys::PROBLEMS_NOTES,
     }
 }
 

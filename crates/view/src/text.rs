@@ -11,12 +11,12 @@ use super::compare::side_by_side;
 use super::results::verdict::{self, VerdictData, amounts};
 use super::results::{losses, startup_time};
 use super::summary::{edited_notice, startup_result};
-use crate::facts;
-use crate::language::{Language, Sentence, keys};
-use crate::model::result::basis::{PremiseState, Subject};
-use crate::model::result::check_report::CheckReport;
-use crate::model::{Fact, Finding, Outcome, Severity, Step};
 use std::collections::BTreeMap;
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::facts;
+use storescope_model::result::basis::{PremiseState, Subject};
+use storescope_model::result::check_report::CheckReport;
+use storescope_model::{Fact, Finding, Outcome, Severity, Step};
 
 /// Stores the English text in the outcome's result and findings, so that a reader of the JSON
 /// output does not have to look up text keys.
@@ -264,7 +264,7 @@ fn step_line(outcome: &Outcome, step: &Step, language: Language) -> String {
     format!("{:>5} {symbol} {:<28} {sentence}", step.number, step.rule)
 }
 
-fn final_store_state(outcome: &Outcome) -> crate::model::replay::map::StoreStateAtStep {
+fn final_store_state(outcome: &Outcome) -> storescope_model::replay::map::StoreStateAtStep {
     outcome.map.at(&outcome.trace, u32::MAX)
 }
 
@@ -275,7 +275,7 @@ pub(crate) fn plain_text(sentence: &Sentence) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::view_model::fixture;
+    use crate::fixture;
 
     #[test]
     fn the_text_begins_with_the_verdict_and_ends_with_the_last_step() {

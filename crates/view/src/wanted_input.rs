@@ -2,15 +2,14 @@
 
 use super::browse::inventory::{Inventory, KindState};
 use super::summary::{Diagnosed, Summary};
-use crate::advice::Assumption;
-use crate::language::{Language, keys};
-use crate::model::effect::Cure;
-use crate::model::ids::{file_roles, node_roles};
-use crate::model::result::problem::{Origin, Problem, Remedy};
+use storescope_advice::Assumption;
+use storescope_language::{Language, keys};
+use storescope_model::effect::Cure;
+use storescope_model::ids::{file_roles, node_roles};
+use storescope_model::result::problem::{Origin, Problem, Remedy};
 
 /// Something that the user can add to the input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum WantedInput {
     RestOfStore,
     /// RocketMQ's `config/`.

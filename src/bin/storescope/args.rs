@@ -19,14 +19,14 @@ use std::ffi::OsString;
 use std::io::{IsTerminal, stderr, stdout};
 use std::path::PathBuf;
 use std::process::ExitCode;
-use storescope::broker::RecoveryOptions;
-use storescope::language::Language;
-use storescope::language::escape::escape_control;
-use storescope::report::consequences::AuthorNotes;
-use storescope::store::disk;
-use storescope::store::host::Host;
 use storescope::types::AssessmentScope;
-use storescope::view_model::results::startup_time;
+use storescope_bytes::store::disk;
+use storescope_bytes::store::host::Host;
+use storescope_language::Language;
+use storescope_language::escape::escape_control;
+use storescope_model::broker::RecoveryOptions;
+use storescope_view::report::consequences::AuthorNotes;
+use storescope_view::results::startup_time;
 
 pub use super::grammar::Command;
 

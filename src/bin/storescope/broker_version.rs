@@ -2,7 +2,7 @@
 //! of `mqadmin`.
 
 use super::terminal::queue_note;
-use storescope::input::version_in_confluent_platform;
+use storescope_engine::input::version_in_confluent_platform;
 
 /// The parts of a name that mark a Confluent Platform version.
 const CONFLUENT_WORDS: [&str; 5] = ["confluent", "confluentinc", "cp", "ccs", "ce"];

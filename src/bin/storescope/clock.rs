@@ -2,7 +2,7 @@
 
 use std::fs;
 use std::time::SystemTime;
-use storescope::advice::Boot;
+use storescope_advice::Boot;
 
 /// Linux gives each boot another value.
 pub const BOOT_ID: &str = "/proc/sys/kernel/random/boot_id";

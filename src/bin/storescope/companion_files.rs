@@ -4,9 +4,9 @@
 use crate::output_file::{OutputFile, OutputRules};
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
-use storescope::analysis::{displaced_names_path, names_file_path};
-use storescope::capsule::pack::PackedCapsule;
-use storescope::report::Format;
+use storescope_engine::analysis::{displaced_names_path, names_file_path};
+use storescope_view::capsule::pack::PackedCapsule;
+use storescope_view::report::Format;
 
 /// The capsule's file, and those for the real names behind its aliases.
 pub struct CapsuleFiles {

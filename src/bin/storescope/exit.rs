@@ -4,8 +4,8 @@ use super::terminal::{self, EXIT_FAILED, print_error};
 use std::process::{self, ExitCode};
 use std::sync::Barrier;
 use std::{io, thread};
-use storescope::advice::Status;
 use storescope::types::SimulationError;
+use storescope_advice::Status;
 
 /// The status if nothing needs attention.
 pub const EXIT_OK: u8 = Status::Ok.code();

@@ -6,8 +6,8 @@ use std::fs::File;
 use std::hash::{BuildHasher, RandomState};
 use std::io::{BufRead, BufReader};
 use std::path::Path;
-use storescope::facts;
-use storescope::language::{Language, keys};
+use storescope_language::{Language, keys};
+use storescope_model::facts;
 
 /// The members of an exported line that do not describe its content.
 #[derive(Deserialize)]

@@ -4,9 +4,9 @@
 use super::terminal::queue_note;
 use std::cell::RefCell;
 use std::process::ExitCode;
-use storescope::input::failed_read_findings;
-use storescope::language::Language;
-use storescope::store::Store;
+use storescope_bytes::store::Store;
+use storescope_engine::input::failed_read_findings;
+use storescope_language::Language;
 
 thread_local! {
     /// Each store that was opened, without its files.

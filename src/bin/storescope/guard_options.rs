@@ -4,7 +4,7 @@ use crate::flags;
 use std::ffi::OsString;
 use std::path::PathBuf;
 use std::time::Duration;
-use storescope::advice::AcceptedLosses;
+use storescope_advice::AcceptedLosses;
 
 /// The variable that accepts a loss where the command line is hard to change, as in a pod.
 pub const ACCEPT_VARIABLE: &str = "STORESCOPE_ACCEPT";

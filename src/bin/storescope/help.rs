@@ -186,7 +186,7 @@ fn program(has: fn(&CommandSpec, &str) -> bool) -> clap::Command {
         .about(
             "Predicts what a RocketMQ or Kafka broker will do with its files at the next startup",
         )
-        .version(storescope::tool::version())
+        .version(storescope_model::tool::version())
         .arg(man.help("Print the manual page, for `man -l -`"))
         .subcommand_required(true)
         .subcommands(COMMANDS.iter().map(|spec| subcommand(spec, has)))

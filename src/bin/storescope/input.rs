@@ -10,16 +10,16 @@ use super::stream;
 use super::terminal::{print_error, queue_note};
 use super::undo_path;
 use std::path::PathBuf;
-use storescope::Analysis;
-use storescope::analysis::ReplicaError;
-use storescope::analysis::nodes::read_summaries;
-use storescope::broker::RecoveryOptions;
-use storescope::language::{Language, keys};
-use storescope::model::finding::FindingRole;
-use storescope::model::{Finding, Outcome, Severity, ids};
 use storescope::types::{OpenedStore, Store};
-use storescope::view_model::compare::nodes::explain_why_not_comparable;
-use storescope::view_model::summary::{Invocation, store_placeholders};
+use storescope_engine::Analysis;
+use storescope_engine::analysis::ReplicaError;
+use storescope_engine::analysis::nodes::read_summaries;
+use storescope_language::{Language, keys};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::finding::FindingRole;
+use storescope_model::{Finding, Outcome, Severity, ids};
+use storescope_view::compare::nodes::explain_why_not_comparable;
+use storescope_view::summary::{Invocation, store_placeholders};
 
 /// The findings that say why a file of redacted names was not used.
 const UNUSED_NAMES_FINDINGS: [&str; 3] = [

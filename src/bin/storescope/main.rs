@@ -45,14 +45,14 @@ use args::{Args, Command, ParseResult};
 use commands::recovery::{run_after_startup, run_on_losses};
 use exit::usage_error;
 use std::process::ExitCode;
-use storescope::Analysis;
+use storescope_engine::Analysis;
 use terminal::EXIT_FAILED;
 
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
-    storescope::tool::set_commit(storescope::commit_of_program!());
+    storescope_model::tool::set_commit(storescope_model::commit_of_program!());
     let arguments: Vec<_> = std::env::args_os().collect();
     if arguments
         .get(1..)

@@ -9,11 +9,11 @@ use filetime::FileTime;
 use sha2::{Digest, Sha256};
 use std::fs;
 use std::path::{Path, PathBuf};
-use storescope::decode::hex;
-use storescope::facts;
-use storescope::language::keys;
-use storescope::model::{Fact, Facts};
-use storescope::store::{ReadError, Store, StorePath};
+use storescope_bytes::decode::hex;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_language::keys;
+use storescope_model::facts;
+use storescope_model::{Fact, Facts};
 
 pub const INTERRUPTED: &str = Store::REPAIR_MARK;
 /// It says that no other node has what this one lacks, and holds the [`fingerprint`] of the files

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
-use storescope::view_model::cluster::words::split_host;
+use storescope_view::cluster::words::split_host;
 
 /// The only argument of the program on a node.
 pub const SERVE_COMMAND: &str = "serve-node";

@@ -9,9 +9,10 @@ use super::unfinished_file::{TempPath, UnfinishedFile};
 use std::fs;
 use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
-use storescope::language::{Language, keys};
-use storescope::store::{StorePath, disk};
-use storescope::{facts, input};
+use storescope_bytes::store::{StorePath, disk};
+use storescope_engine::input;
+use storescope_language::{Language, keys};
+use storescope_model::facts;
 
 pub const NULL_DEVICE: &str = "/dev/null";
 

@@ -7,9 +7,9 @@ use crate::grammar::Command;
 use crate::output_file::{NULL_DEVICE, OutputFile, OutputRules};
 use crate::values::parse_language;
 use std::path::{Path, PathBuf};
-use storescope::analysis::{displaced_names_path, names_file_path};
-use storescope::language::Language;
-use storescope::store::host::Host;
+use storescope_bytes::store::host::Host;
+use storescope_engine::analysis::{displaced_names_path, names_file_path};
+use storescope_language::Language;
 
 /// Where a command writes its result.
 pub struct OutputOptions {

@@ -4,9 +4,9 @@
 use super::grammar::Command;
 use std::fs;
 use std::path::{Path, PathBuf};
-use storescope::input::{DirectoryIdentity, DirectoryRelation};
-use storescope::store::disk;
-use storescope::store::host::Host;
+use storescope_bytes::store::disk;
+use storescope_bytes::store::host::Host;
+use storescope_engine::input::{DirectoryIdentity, DirectoryRelation};
 
 /// Returns the paths of each store, in the order of the arguments. `has_second_startup` is true if
 /// `--with` was given. The directories of `host` belong together even if one is empty.

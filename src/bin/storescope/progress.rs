@@ -5,10 +5,10 @@ use super::args::Args;
 use std::io::{IsTerminal, Write, stderr};
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::{Duration, Instant};
-use storescope::decode::num::long_of;
-use storescope::language::escape::escape_control;
-use storescope::language::numbers;
-use storescope::model::Progress;
+use storescope_bytes::decode::num::long_of;
+use storescope_language::escape::escape_control;
+use storescope_language::numbers;
+use storescope_model::Progress;
 
 /// The time between updates. Work that finishes sooner shows no progress line.
 const UPDATE_INTERVAL: Duration = Duration::from_millis(500);

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
-use storescope::broker::{BrokerConf, BrokerModel, InstalledVersion, RecoveryOptions};
-use storescope::input::{self, JAR_FOLDERS};
-use storescope::store::StorePath;
-use storescope::store::host::Host;
+use storescope_bytes::store::StorePath;
+use storescope_bytes::store::host::Host;
+use storescope_engine::input::{self, JAR_FOLDERS};
+use storescope_model::broker::{BrokerConf, BrokerModel, InstalledVersion, RecoveryOptions};
 
-pub use storescope::input::UNKNOWN_VALUE;
+pub use storescope_engine::input::UNKNOWN_VALUE;
 
 /// `config/kraft/server.properties` is this many levels below its installation.
 const MAX_LEVELS: usize = 3;

@@ -4,10 +4,10 @@ use super::repair_mode::Mode;
 use super::settings_file::{SettingsFile, apply_version};
 use super::{broker_version, flags, host, values};
 use std::path::{Path, PathBuf};
-use storescope::broker::RecoveryOptions;
-use storescope::model::edit::{Edit, HexBytes};
-use storescope::store::StorePath;
-use storescope::store::host::{DirectoryRole, Host};
+use storescope_bytes::store::StorePath;
+use storescope_bytes::store::host::{DirectoryRole, Host};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::edit::{Edit, HexBytes};
 
 /// Returns the recovery options for both sides of a comparison: those before `--with`, and those
 /// after it if `--with` is given.

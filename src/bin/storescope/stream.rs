@@ -9,8 +9,8 @@ use base64::read::DecoderReader;
 use std::fs::File;
 use std::io::{self, IsTerminal, Read};
 use std::path::Path;
-use storescope::store::Store;
-use storescope::store::archive::{self, ArchiveFormat};
+use storescope_bytes::store::Store;
+use storescope_bytes::store::archive::{self, ArchiveFormat};
 
 /// An archive is looked for in this many bytes at the beginning of a stream.
 const HEAD_BYTES: u64 = 8 << 10;

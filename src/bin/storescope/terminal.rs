@@ -10,8 +10,8 @@ use super::unfinished_file::UnfinishedFile;
 use std::io::{self, BufWriter, StdoutLock, Write};
 use std::process::{self, ExitCode};
 use std::sync::Mutex;
-use storescope::language::escape::escape_control;
-use storescope::language::numbers::with_plain_spaces;
+use storescope_language::escape::escape_control;
+use storescope_language::numbers::with_plain_spaces;
 
 /// The exit status if the arguments are wrong, or something could not be read or written.
 pub const EXIT_FAILED: u8 = 3;

@@ -5,8 +5,8 @@ use crate::exported_set::is_export;
 use crate::output_file::ensure_outside_stores;
 use std::fs;
 use std::path::{Path, PathBuf};
-use storescope::language::numbers;
-use storescope::view_model::summary::Invocation;
+use storescope_language::numbers;
+use storescope_view::summary::Invocation;
 
 /// The search for a folder outside the store ends this many levels above the current one.
 const MAX_LEVELS: usize = 16;

@@ -7,9 +7,9 @@ use jiff::civil::DateTime;
 use jiff::tz::Offset;
 use std::ops::Range;
 use std::str::FromStr;
-use storescope::broker::BrokerUnixUser;
-use storescope::language::{Language, numbers};
-use storescope::report::consequences::AuthorNotes;
+use storescope_language::{Language, numbers};
+use storescope_model::broker::BrokerUnixUser;
+use storescope_view::report::consequences::AuthorNotes;
 
 /// Parses a number greater than zero. `takes` starts the error message, for example "--speed takes
 /// MB/s".

@@ -1,7 +1,7 @@
 //! Wraps English and Chinese text to a width. A path or a number is never broken, so that it can be
 //! copied.
 
-use storescope::language::escape::escape_control;
+use storescope_language::escape::escape_control;
 use textwrap::core::{Word, display_width};
 use textwrap::{Options, WordSeparator, WordSplitter};
 

@@ -12,7 +12,7 @@ use landing::drag_drop::{DropEvent, DroppedOrPickedFiles};
 use landing::preferences::{self, Theme};
 use landing::samples::{self, Sample};
 use landing::{RootProps, drag_drop, handoff, icons, load_language_or_english};
-use storescope::language::{Language, keys};
+use storescope_language::{Language, keys};
 use web_sys::Event;
 use yew::prelude::*;
 

@@ -1,6 +1,6 @@
 //! The browser application. Its data comes from web workers, which run `reader.rs`.
 //!
-//! This crate only renders. The library simulates the brokers, and `storescope::view_model` decides
+//! This crate only renders. The library simulates the brokers, and `storescope_view` decides
 //! what to show.
 //!
 //! `first.rs` and `reader.rs` are programs too. They are in this directory because they share the

@@ -16,10 +16,10 @@ use gloo::timers::callback::Timeout;
 use js_sys::Array;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
-use storescope::language::{Language, fetched};
-use storescope::protocol::{BUILD, Request, Response};
-use storescope::store::{MemoryFileWithMtime, ReadAt, Store, StorePath};
-use storescope::worker::{RequestHandler, WorkerHost};
+use storescope_bytes::store::{MemoryFileWithMtime, ReadAt, Store, StorePath};
+use storescope_engine::worker::{RequestHandler, WorkerHost};
+use storescope_language::{Language, fetched};
+use storescope_view::protocol::{BUILD, Request, Response};
 use wasm_bindgen::prelude::*;
 use web_sys::{Blob, DedicatedWorkerGlobalScope, FileReaderSync, MessageEvent};
 use wire::WorkerMessageAttachments;
@@ -29,7 +29,7 @@ const VERIFICATION_DELAY_MS: u32 = 1000;
 
 fn main() {
     console_error_panic_hook::set_once();
-    storescope::tool::set_commit(storescope::commit_of_program!());
+    storescope_model::tool::set_commit(storescope_model::commit_of_program!());
     if let Ok(scope) = js_sys::global().dyn_into::<DedicatedWorkerGlobalScope>()
         && scope.name() != worker_pool::POOL_WORKER_NAME
     {

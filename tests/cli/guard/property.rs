@@ -13,10 +13,10 @@ use rayon::prelude::*;
 use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::ops::Range;
-use storescope::Analysis;
-use storescope::broker::RecoveryOptions;
-use storescope::model::replay::trace::Mark;
-use storescope::store::{Store, StorePath};
+use storescope_bytes::store::{Store, StorePath};
+use storescope_engine::Analysis;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::replay::trace::Mark;
 
 /// Each aged store, and whether other nodes of its cluster are in sync.
 const STORES: [(&str, bool); 8] = [
@@ -123,7 +123,10 @@ fn before_and_after(store: &Scratch) -> [BTreeSet<Record>; 2] {
     };
     let conf = (store.options.iter()).find_map(|it| it.strip_prefix("--conf="));
     let conf = conf.and_then(|path| {
-        storescope::input::read_conf_with_broker(&StorePath::new(path), &fs::read(path).unwrap())
+        storescope_engine::input::read_conf_with_broker(
+            &StorePath::new(path),
+            &fs::read(path).unwrap(),
+        )
     });
     let options = RecoveryOptions {
         release: option("--broker"),

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::io::{BufRead, BufReader};
 use std::path::PathBuf;
-use storescope::broker::RecoveryOptions;
-use storescope::input::read_conf_with_broker;
-use storescope::store::{Store, StorePath};
+use storescope_bytes::store::{Store, StorePath};
+use storescope_engine::input::read_conf_with_broker;
+use storescope_model::broker::RecoveryOptions;
 
 #[test]
 fn each_version_opens_the_directories_that_its_own_classes_name() {

@@ -19,7 +19,7 @@ const UNCHECKED: [&str; 5] = [
 const SKIPPED_FOLDERS: [&str; 3] = [".git", "dist", "target"];
 
 /// Every repair script includes this file. Its options are here, so that users do not see them.
-const PRELUDE: &str = "src/report/script/prelude.sh";
+const PRELUDE: &str = "crates/view/src/report/script/prelude.sh";
 const PRELUDE_OPTIONS: [&str; 7] = [
     "--shell=sh",
     "--exclude=SC1003", // '\\' is a format for printf.

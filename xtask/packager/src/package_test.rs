@@ -26,7 +26,7 @@ fn the_site_can_be_assembled_from_only_the_packaged_files() -> Result<()> {
     site::assemble(&package, &[], &site, Profile::Local)?;
     let page = fs::read_to_string(site.join(SINGLE_FILE))?;
     assert!(page.contains(r#"data-part="samples/01-abort.store""#));
-    for source in ["build/site/alone.js", "docs/releases/kafka.tsv"] {
+    for source in ["build/site/alone.js", "crates/kafka/releases.tsv"] {
         assert!(package.join(source).exists(), "{source}");
     }
     Ok(fs::remove_dir_all(package)?)

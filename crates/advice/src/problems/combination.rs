@@ -7,27 +7,23 @@ use super::join::{attach, position_of};
 use super::repaired::RepairedScopes;
 use super::side_effects::add_side_effects;
 use super::startup::remedy_for;
-use crate::model::Scope;
-use crate::model::edit::Edit;
-use crate::model::effect::{ClaimSubject, Cure, When};
-use crate::model::finding::FindingRole;
-use crate::model::harm::Harm;
-use crate::model::result::advice::AdvisedAction;
-use crate::model::result::plan::Plan;
-use crate::model::result::problem::{Cause, CauseKind, Cost, Origin, Problem, Remedy};
-use crate::model::{Facts, Finding, Location, Outcome, history, ids};
-use crate::store::StorePath;
 use std::collections::BTreeSet;
 use std::mem::discriminant;
+use storescope_bytes::store::StorePath;
+use storescope_model::Scope;
+use storescope_model::edit::Edit;
+use storescope_model::effect::{ClaimSubject, Cure, When};
+use storescope_model::finding::FindingRole;
+use storescope_model::harm::Harm;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::plan::Plan;
+use storescope_model::result::problem::{Cause, CauseKind, Cost, Origin, Problem, Remedy};
+use storescope_model::{Facts, Finding, Location, Outcome, history, ids};
 
 /// Returns the problems of the store, and takes those of the single startups out of `plans`.
 /// `outcome` is the startup without repairs. `revealed` are the problems of the startups on the way
 /// to the best plan, which a failed startup hides.
-pub(crate) fn combine(
-    outcome: &Outcome,
-    plans: &mut [Plan],
-    revealed: Vec<Problem>,
-) -> Vec<Problem> {
+pub fn combine(outcome: &Outcome, plans: &mut [Plan], revealed: Vec<Problem>) -> Vec<Problem> {
     let mut lists = Vec::from_iter(plans.iter_mut().map(|plan| {
         let mut problems = plan.problems.take().unwrap_or_default();
         add_side_effects(&mut problems, plan);
@@ -56,7 +52,7 @@ pub(crate) fn combine(
 }
 
 /// Adds a finding that no simulated startup has made, such as one about the other nodes.
-pub(crate) fn add_finding(outcome: &Outcome, plans: &mut [Plan], finding: &Finding) {
+pub fn add_finding(outcome: &Outcome, plans: &mut [Plan], finding: &Finding) {
     let local = Plan::best_local_index(plans);
     let is_cured = |plan: &Plan| match ids::subject(&finding.id) {
         Some(ClaimSubject::SecondStartup) => !plan.is_unrepaired(),

@@ -1,22 +1,22 @@
 //! Finds the problem whose damaged bytes a finding overlaps or points into.
 
-use super::findings::stated_scopes;
-use crate::decode::num::long_of;
-use crate::model::finding::FindingRole;
-use crate::model::result::problem::Problem;
-use crate::model::{Finding, Location, Outcome, Scope};
-use crate::store::StorePath;
 use std::ops::Range;
+use storescope_bytes::decode::num::long_of;
+use storescope_bytes::store::StorePath;
+use storescope_model::finding::FindingRole;
+use storescope_model::result::finding_scope::stated_scopes;
+use storescope_model::result::problem::Problem;
+use storescope_model::{Finding, Location, Outcome, Scope};
 
 /// Bytes of a segment, or of the commit log, whose name is empty.
 #[derive(Clone)]
-pub(in crate::advice) struct Extent {
+pub(crate) struct Extent {
     pub log: StorePath,
     pub bytes: Range<i64>,
 }
 
 /// The damaged ranges of the logs, each with the index of its problem.
-pub(in crate::advice) struct DamagedBytes<'o> {
+pub(crate) struct DamagedBytes<'o> {
     outcome: &'o Outcome,
     ranges: Vec<(Extent, usize)>,
 }
@@ -101,6 +101,6 @@ impl<'o> DamagedBytes<'o> {
 }
 
 /// Returns true if the finding says that bytes of a log are invalid or missing.
-pub(in crate::advice) fn is_damage(finding: &Finding) -> bool {
+pub(crate) fn is_damage(finding: &Finding) -> bool {
     finding.is(FindingRole::LogDamage) || finding.is(FindingRole::MissingLogFile)
 }

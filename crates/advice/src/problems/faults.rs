@@ -1,23 +1,23 @@
 //! Finds the faults of each log: where recovery truncates it, and each range of destroyed or
 //! missing messages. An intact message that is truncated belongs to the truncation.
 
-use super::findings::partition_of;
 use super::tally::{LossTally, Share};
-use crate::decode::num::long_of;
-use crate::facts;
-use crate::model::Scope;
-use crate::model::finding::FindingRole;
-use crate::model::ids::RuleRole;
-use crate::model::replay::map::MapFile;
-use crate::model::replay::rule::StepKind;
-use crate::model::result::losses::{Loss, LossEvidence, Slot};
-use crate::model::result::outcome::FileFate;
-use crate::model::result::partition::PartitionFate;
-use crate::model::result::problem::{Cause, CauseKind, Cost, Problem};
-use crate::model::{Facts, Location, Outcome, Step};
-use crate::store::StorePath;
 use std::collections::BTreeMap;
 use std::ops::Range;
+use storescope_bytes::decode::num::long_of;
+use storescope_bytes::store::StorePath;
+use storescope_model::Scope;
+use storescope_model::facts;
+use storescope_model::finding::FindingRole;
+use storescope_model::ids::RuleRole;
+use storescope_model::replay::map::MapFile;
+use storescope_model::replay::rule::StepKind;
+use storescope_model::result::finding_scope::partition_of;
+use storescope_model::result::losses::{Loss, LossEvidence, Slot};
+use storescope_model::result::outcome::FileFate;
+use storescope_model::result::partition::PartitionFate;
+use storescope_model::result::problem::{Cause, CauseKind, Cost, Problem};
+use storescope_model::{Facts, Location, Outcome, Step};
 
 /// Returns the faults of all logs, each log's in the order of their offsets.
 pub(super) fn log_faults(outcome: &Outcome, tally: &mut LossTally) -> Vec<Problem> {

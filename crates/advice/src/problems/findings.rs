@@ -1,17 +1,18 @@
 //! Turns a finding into a problem, in the scope that its check has stated.
 
-use crate::model::Scope;
-use crate::model::effect::Grade;
-use crate::model::finding::FindingRole;
-use crate::model::harm::Harm;
-use crate::model::result::problem::{Cause, CauseKind, Origin, Problem};
-use crate::model::scope::partition_folder;
-use crate::model::{Facts, Finding, Outcome, unstated};
-use crate::store::StorePath;
 use std::borrow::Cow;
+use storescope_bytes::store::StorePath;
+use storescope_model::Scope;
+use storescope_model::effect::Grade;
+use storescope_model::finding::FindingRole;
+use storescope_model::harm::Harm;
+use storescope_model::result::finding_scope::{partition_at, stated_scopes};
+use storescope_model::result::problem::{Cause, CauseKind, Origin, Problem};
+use storescope_model::scope::partition_folder;
+use storescope_model::{Facts, Finding, Outcome, unstated};
 
 /// Returns the problem whose cause is `finding`.
-pub(in crate::advice) fn problem_of(outcome: &Outcome, finding: &Finding) -> Problem {
+pub(crate) fn problem_of(outcome: &Outcome, finding: &Finding) -> Problem {
     let cause = Cause::new(CauseKind::Finding, Facts::new());
     Problem {
         origin: origin_of(finding),
@@ -20,7 +21,7 @@ pub(in crate::advice) fn problem_of(outcome: &Outcome, finding: &Finding) -> Pro
     }
 }
 
-pub(in crate::advice) fn origin_of(finding: &Finding) -> Origin {
+pub(crate) fn origin_of(finding: &Finding) -> Origin {
     let Some(effect) = finding.effect() else {
         return Origin::Fault;
     };
@@ -34,14 +35,6 @@ pub(in crate::advice) fn origin_of(finding: &Finding) -> Origin {
         _ if effect.is_note() => Origin::Input,
         _ => Origin::Fault,
     }
-}
-
-/// Returns the scopes of a finding. The broker of another package may state none.
-pub(super) fn stated_scopes(finding: &Finding) -> Cow<'_, [Scope]> {
-    if finding.scopes.is_empty() && finding.effect().is_none() {
-        return unstated::scopes_of(finding).into();
-    }
-    finding.scopes.as_slice().into()
 }
 
 /// Returns the most specific part of the store that a finding is about.
@@ -78,23 +71,7 @@ pub(super) fn scope_of_file(outcome: &Outcome, path: &StorePath) -> Scope {
     }
 }
 
-/// Returns the folder of the partition that a finding is about.
-pub(crate) fn partition_of(outcome: &Outcome, finding: &Finding) -> Option<StorePath> {
-    let scopes = stated_scopes(finding);
-    let stated = scopes.iter().filter_map(|scope| match scope {
-        Scope::Partition { log: path } | Scope::File { path } => Some(path),
-        _ => None,
-    });
-    let mut paths = stated.chain(finding.place.as_ref().map(|place| &place.file));
-    paths.find_map(|path| partition_at(outcome, path))
-}
-
-/// Returns the folder of the partition that `path` is in, or is.
-fn partition_at(outcome: &Outcome, path: &StorePath) -> Option<StorePath> {
-    partition_folder(path.as_str()).filter(|_| outcome.broker.has_partitions())
-}
-
 /// Identifies what a finding says, whichever startup it comes from and whatever it counts.
-pub(in crate::advice) fn identity(outcome: &Outcome, finding: &Finding) -> (String, Scope) {
+pub(crate) fn identity(outcome: &Outcome, finding: &Finding) -> (String, Scope) {
     (finding.id.clone(), scope_of(outcome, finding))
 }

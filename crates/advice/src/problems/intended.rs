@@ -1,12 +1,12 @@
 //! Recognises the findings that only describe what a repair has done on purpose.
 
-use crate::model::edit::Edit;
-use crate::model::effect::Cure;
-use crate::model::finding::FindingRole;
-use crate::model::result::plan::Plan;
-use crate::model::result::problem::CauseKind;
-use crate::model::{Finding, Outcome};
-use crate::store::StorePath;
+use storescope_bytes::store::StorePath;
+use storescope_model::edit::Edit;
+use storescope_model::effect::Cure;
+use storescope_model::finding::FindingRole;
+use storescope_model::result::plan::Plan;
+use storescope_model::result::problem::CauseKind;
+use storescope_model::{Finding, Outcome};
 
 /// Returns true if `finding` only asks the operator to look into a file that `edits` have changed,
 /// or into queue entries that they make the startup add.

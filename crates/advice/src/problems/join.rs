@@ -1,15 +1,16 @@
 //! Joins each finding with the problem whose scope it overlaps.
 
 use super::damaged_bytes::DamagedBytes;
-use super::findings::{identity, partition_of, problem_of, stated_scopes};
-use crate::model::effect::{Cure, When};
-use crate::model::finding::FindingRole;
-use crate::model::harm::Harm;
-use crate::model::history::main_earlier_truncation_finding;
-use crate::model::result::claim::ClaimSubject;
-use crate::model::result::problem::{Cause, CauseKind, Origin, Problem};
-use crate::model::{Finding, Outcome, Scope, ids};
-use crate::store::StorePath;
+use super::findings::{identity, problem_of};
+use storescope_bytes::store::StorePath;
+use storescope_model::effect::{Cure, When};
+use storescope_model::finding::FindingRole;
+use storescope_model::harm::Harm;
+use storescope_model::history::main_earlier_truncation_finding;
+use storescope_model::result::claim::ClaimSubject;
+use storescope_model::result::finding_scope::{partition_of, stated_scopes};
+use storescope_model::result::problem::{Cause, CauseKind, Origin, Problem};
+use storescope_model::{Finding, Outcome, Scope, ids};
 
 /// Returns the index of the problem that has a finding like `finding`.
 pub(super) fn position_of(

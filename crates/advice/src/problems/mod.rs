@@ -29,23 +29,22 @@ mod startup;
 mod tally;
 mod unrecorded;
 
-pub(crate) use combination::{add_finding, combine};
-pub(crate) use findings::partition_of;
+pub use combination::{add_finding, combine};
 pub use intended::omit_intended_effects;
-pub(crate) use startup::StartupProblems;
-pub(crate) use tally::LossTally;
+pub use startup::StartupProblems;
+pub use tally::LossTally;
 
-use crate::model::Scope;
-use crate::model::effect::Cure;
-use crate::model::finding::FindingRole;
-use crate::model::harm::Harm;
-use crate::model::result::outcome::EndKind;
-use crate::model::result::plan::Plan;
-use crate::model::result::problem::{Cause, CauseKind, Problem, Remedy};
-use crate::model::{Fact, Finding, Location, Outcome, Severity, ids};
-use crate::store::StorePath;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
+use storescope_bytes::store::StorePath;
+use storescope_model::Scope;
+use storescope_model::effect::Cure;
+use storescope_model::finding::FindingRole;
+use storescope_model::harm::Harm;
+use storescope_model::result::outcome::EndKind;
+use storescope_model::result::plan::Plan;
+use storescope_model::result::problem::{Cause, CauseKind, Problem, Remedy};
+use storescope_model::{Fact, Finding, Location, Outcome, Severity, ids};
 
 /// Returns the problems that the assessment has recorded in `plans`. They include
 /// the findings that `outcome` has gained since, such as a read that failed.
@@ -72,7 +71,7 @@ pub(super) fn of_store(outcome: &Outcome, plans: &[Plan]) -> Vec<Problem> {
 
 /// Returns the findings that call for a step in the `unrepaired` plan that `outcome` lacks, because
 /// only the assessment makes them. A hazard would count as one of the startup itself.
-pub(crate) fn findings_beyond(outcome: &Outcome, unrepaired: &Plan) -> Vec<Finding> {
+pub fn findings_beyond(outcome: &Outcome, unrepaired: &Plan) -> Vec<Finding> {
     let known = outcome.findings.iter();
     let mut known = BTreeSet::from_iter(known.map(|it| findings::identity(outcome, it)));
     let remedies = unrepaired
@@ -107,7 +106,7 @@ pub(super) fn serves_without_copy(plans: &[Plan], problems: &[Problem]) -> bool 
 }
 
 /// Withdraws the advice to restore files, unless the broker cannot serve without them.
-pub(crate) fn do_without_copy(plans: &[Plan], problems: &mut [Problem]) {
+pub fn do_without_copy(plans: &[Plan], problems: &mut [Problem]) {
     if serves_without_copy(plans, problems) {
         let remedies = problems
             .iter_mut()
@@ -202,7 +201,7 @@ fn explains_lack_of_store(finding: &Finding) -> bool {
 fn read_error(outcome: &Outcome) -> Problem {
     let error = outcome.end.unread.as_ref();
     let facts = error.map(|error| {
-        crate::facts! {
+        storescope_model::facts! {
             file = Fact::path(error.file.as_str()),
             offset = error.offset,
             length = error.len,

@@ -1,13 +1,13 @@
 //! Joins the scopes of a plan's repairs with the problems that they overlap.
 
 use super::findings::scope_of_file;
-use crate::model::finding::FindingRole;
-use crate::model::result::plan::{Plan, Repair};
-use crate::model::result::problem::{CauseKind, Problem};
-use crate::model::{Outcome, Scope};
-use crate::store::StorePath;
 use std::collections::BTreeSet;
 use std::iter::successors;
+use storescope_bytes::store::StorePath;
+use storescope_model::finding::FindingRole;
+use storescope_model::result::plan::{Plan, Repair};
+use storescope_model::result::problem::{CauseKind, Problem};
+use storescope_model::{Outcome, Scope};
 
 /// The parts of a store that one plan affects.
 pub(super) struct RepairedScopes(BTreeSet<Scope>);

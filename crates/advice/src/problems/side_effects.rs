@@ -1,10 +1,10 @@
 //! Divides the harms that a plan counts as a whole among the problems of its startup.
 
-use crate::model::finding::FindingRole;
-use crate::model::harm::Harm;
-use crate::model::result::plan::Plan;
-use crate::model::result::problem::{Cause, CauseKind, Origin, Problem};
-use crate::model::{Facts, Finding, Scope};
+use storescope_model::finding::FindingRole;
+use storescope_model::harm::Harm;
+use storescope_model::result::plan::Plan;
+use storescope_model::result::problem::{Cause, CauseKind, Origin, Problem};
+use storescope_model::{Facts, Finding, Scope};
 
 /// The harms that a plan counts as a whole, and not message by message.
 const SIDE_EFFECTS: [Harm; 12] = [

@@ -1,28 +1,29 @@
 //! Lists the problems of one simulated startup, and divides its costs among them.
 
 use super::faults::{location_facts, log_faults, offset_for_text, place_of_loss};
-use super::findings::{identity, origin_of, partition_of, scope_of_file, stated_scopes};
+use super::findings::{identity, origin_of, scope_of_file};
 use super::join::{attach, hides_history_of, leaves_messages_unserved, position_of};
 use super::tally::{LossTally, Share};
-use crate::facts;
-use crate::model::Scope;
-use crate::model::effect::Cure;
-use crate::model::finding::FindingRole;
-use crate::model::harm::Harm;
-use crate::model::ids::{self, RuleRole, file_roles};
-use crate::model::replay::rule::StepKind;
-use crate::model::result::advice::AdvisedAction;
-use crate::model::result::claim::{Claim, ClaimState};
-use crate::model::result::destruction::Deletion;
-use crate::model::result::losses::LossFate;
-use crate::model::result::outcome::{EndKind, Fate};
-use crate::model::result::plan::Plan;
-use crate::model::result::problem::{Cause, CauseKind, Origin, Problem, Remedy};
-use crate::model::{Fact, Finding, Location, Outcome, Severity, Step};
 use std::collections::BTreeSet;
+use storescope_model::Scope;
+use storescope_model::effect::Cure;
+use storescope_model::facts;
+use storescope_model::finding::FindingRole;
+use storescope_model::harm::Harm;
+use storescope_model::ids::{self, RuleRole, file_roles};
+use storescope_model::replay::rule::StepKind;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::claim::{Claim, ClaimState};
+use storescope_model::result::destruction::Deletion;
+use storescope_model::result::finding_scope::{partition_of, stated_scopes};
+use storescope_model::result::losses::LossFate;
+use storescope_model::result::outcome::{EndKind, Fate};
+use storescope_model::result::plan::Plan;
+use storescope_model::result::problem::{Cause, CauseKind, Origin, Problem, Remedy};
+use storescope_model::{Fact, Finding, Location, Outcome, Severity, Step};
 
 /// The problems of one startup. Their cost `as_it_is` is that of this startup.
-pub(crate) struct StartupProblems<'s> {
+pub struct StartupProblems<'s> {
     outcome: &'s Outcome,
     problems: Vec<Problem>,
 }

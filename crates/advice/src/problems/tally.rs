@@ -1,20 +1,20 @@
 //! Sorts the lost messages of one startup by what loses them, in bounded memory.
 
-use crate::decode::num::long_of;
-use crate::model::result::destruction::DestructionRules;
-use crate::model::result::losses::{Loss, LossFate, Slot};
-use crate::model::result::problem::Cost;
-use crate::store::StorePath;
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::rc::Rc;
+use storescope_bytes::decode::num::long_of;
+use storescope_bytes::store::StorePath;
+use storescope_model::result::destruction::DestructionRules;
+use storescope_model::result::losses::{Loss, LossFate, Slot};
+use storescope_model::result::problem::Cost;
 
 /// Further damage in a log counts as a part of the nearest known damage.
 const MAX_FAULTS_PER_LOG: usize = 100;
 
 /// The losses of one startup. The commit log has an empty name, and a partition that of its folder.
 #[derive(Default)]
-pub(crate) struct LossTally {
+pub struct LossTally {
     /// The destroyed messages of each log, in separate ranges that are ordered by offset.
     pub(super) destroyed: BTreeMap<StorePath, Vec<Share>>,
     /// The intact messages that each log's truncation removes.

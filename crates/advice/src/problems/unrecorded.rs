@@ -6,12 +6,12 @@
 use super::combination::{add_finding, combine};
 use super::startup::StartupProblems;
 use super::tally::LossTally;
-use crate::model::Scope;
-use crate::model::harm::Harm;
-use crate::model::result::damage::NamedDamage;
-use crate::model::result::plan::{ManualPrerequisite, Plan};
-use crate::model::result::problem::{Cause, CauseKind, Cost, Problem};
-use crate::model::{Facts, Finding, Outcome};
+use storescope_model::Scope;
+use storescope_model::harm::Harm;
+use storescope_model::result::damage::NamedDamage;
+use storescope_model::result::plan::{ManualPrerequisite, Plan};
+use storescope_model::result::problem::{Cause, CauseKind, Cost, Problem};
+use storescope_model::{Facts, Finding, Outcome};
 
 pub(super) fn problems(outcome: &Outcome, plans: &[Plan]) -> Vec<Problem> {
     let mut plans = plans.to_vec();

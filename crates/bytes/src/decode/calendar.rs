@@ -8,7 +8,7 @@ use jiff::SignedDuration;
 use jiff::civil::{Date, Time};
 
 /// The length of a day in Unix time, which has no leap seconds.
-pub(crate) const DAY_MS: i64 = 86_400_000;
+pub const DAY_MS: i64 = 86_400_000;
 
 const EPOCH: Date = Date::constant(1970, 1, 1);
 const CYCLE_YEARS: i64 = 400;
@@ -25,7 +25,7 @@ pub fn date_from_days(days: i64) -> (i64, i64, i64) {
 
 /// Returns the days from 1970-01-01 to the first day of a month, or `None` if the month is invalid
 /// or the result overflows.
-pub(crate) fn epoch_days_at_month_start(year: i64, month: i64) -> Option<i64> {
+pub fn epoch_days_at_month_start(year: i64, month: i64) -> Option<i64> {
     let years = year.checked_sub(EPOCH.year().into())?;
     let in_cycle = i16::try_from(years.rem_euclid(CYCLE_YEARS)).ok()?;
     let month = i8::try_from(month).ok()?;
@@ -35,7 +35,7 @@ pub(crate) fn epoch_days_at_month_start(year: i64, month: i64) -> Option<i64> {
 }
 
 /// Returns the hour, minute, second and millisecond of a time in Unix milliseconds.
-pub(crate) fn time_of_day(ms: i64) -> (i8, i8, i8, i16) {
+pub fn time_of_day(ms: i64) -> (i8, i8, i8, i16) {
     let time = Time::midnight().wrapping_add(SignedDuration::from_millis(ms.rem_euclid(DAY_MS)));
     (
         time.hour(),

@@ -40,14 +40,14 @@ const MAX_CORRECTED_BODY_BYTES: usize = 26 << 10;
 
 /// Returns the two differences of the full CRC-32 that a `difference` of RocketMQ's checksums can
 /// stand for, because their top bit is unknown.
-pub(crate) fn full_crc32_differences(difference: u32) -> [u32; 2] {
+pub fn full_crc32_differences(difference: u32) -> [u32; 2] {
     [difference, difference ^ (1 << 31)]
 }
 
 /// Locates the flipped bit in a RocketMQ `body` that should have the checksum `stored`. Returns the
 /// byte position and the bit mask, or `None` unless exactly one bit fits and the body is short
 /// enough to trust the match.
-pub(crate) fn flipped_bit_in_rocketmq_body(body: &[u8], stored: u32) -> Option<(usize, u8)> {
+pub fn flipped_bit_in_rocketmq_body(body: &[u8], stored: u32) -> Option<(usize, u8)> {
     if body.len() > MAX_CORRECTED_BODY_BYTES {
         return None;
     }
@@ -62,7 +62,7 @@ pub(crate) fn flipped_bit_in_rocketmq_body(body: &[u8], stored: u32) -> Option<(
 ///
 /// Other damage is mistaken for a single changed byte with a probability of `len` in 2²⁴, so
 /// callers should limit `len`.
-pub(crate) fn locate_single_corrupt_byte(
+pub fn locate_single_corrupt_byte(
     polynomial: u32,
     difference: u32,
     len: usize,

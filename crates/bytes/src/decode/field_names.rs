@@ -1,9 +1,9 @@
 //! The names of the decoded fields that other code looks up.
 
-pub(crate) const BODY: &str = "body";
-pub(crate) const PROPERTIES: &str = "properties";
-pub(crate) const RECORDS: &str = "records";
-pub(crate) const STORE_TIMESTAMP: &str = "storeTimestamp";
+pub const BODY: &str = "body";
+pub const PROPERTIES: &str = "properties";
+pub const RECORDS: &str = "records";
+pub const STORE_TIMESTAMP: &str = "storeTimestamp";
 pub const TIMESTAMP: &str = "timestamp";
-pub(crate) const TOPIC: &str = "topic";
-pub(crate) const VALUE: &str = "value";
+pub const TOPIC: &str = "topic";
+pub const VALUE: &str = "value";

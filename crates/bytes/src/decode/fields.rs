@@ -71,7 +71,7 @@ pub struct FieldTree {
 }
 
 /// Returns true for 0. It serves as a `skip_serializing_if` predicate.
-pub(crate) fn is_zero(number: &u64) -> bool {
+pub fn is_zero(number: &u64) -> bool {
     *number == 0
 }
 

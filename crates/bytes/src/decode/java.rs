@@ -146,7 +146,7 @@ fn unicode_digit(c: char) -> Option<u32> {
 }
 
 /// Reproduces `String#trim`, which removes control characters but no other Unicode space.
-pub(crate) fn trim(text: &str) -> &str {
+pub fn trim(text: &str) -> &str {
     text.trim_matches(|letter| letter <= ' ')
 }
 

@@ -17,7 +17,7 @@ pub mod fields;
 pub mod java;
 pub mod num;
 pub mod properties;
-pub(crate) mod text;
+pub mod text;
 
 pub use fields::{FieldRow, FieldTree, Fields, Value};
 

@@ -41,7 +41,7 @@ pub fn pos_of(long: i64) -> u64 {
 /// Returns `to - from` for two positions that the caller's own logic has put in order. Builds with
 /// debug assertions check the order, and others saturate. Values from a file need `saturating_sub`.
 #[track_caller]
-pub(crate) fn distance(from: u64, to: u64) -> u64 {
+pub fn distance(from: u64, to: u64) -> u64 {
     debug_assert!(from <= to, "{from} is after {to}");
     to.saturating_sub(from)
 }

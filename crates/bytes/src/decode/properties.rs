@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 /// A UTF-8 byte order mark, read as ISO-8859-1. Java makes it part of the first key.
-pub(crate) const BYTE_ORDER_MARK: &str = "\u{ef}\u{bb}\u{bf}";
+pub const BYTE_ORDER_MARK: &str = "\u{ef}\u{bb}\u{bf}";
 
 /// A `\u` escape lacks its four hexadecimal digits, which makes Java reject the entire file.
 #[derive(Debug, PartialEq, Eq)]
@@ -28,7 +28,7 @@ pub fn properties(bytes: &[u8]) -> BTreeMap<String, String> {
 /// Returns the keys and values in the form in which capsules and links store a broker's settings.
 /// That form has only strings and reserves U+FFFD for malformed escapes, so a valid `\uFFFD` is
 /// stored as `?`.
-pub(crate) fn stored_settings(bytes: &[u8]) -> BTreeMap<String, String> {
+pub fn stored_settings(bytes: &[u8]) -> BTreeMap<String, String> {
     parse(bytes)
         .into_iter()
         .map(|(key, value)| match value {
@@ -39,7 +39,7 @@ pub(crate) fn stored_settings(bytes: &[u8]) -> BTreeMap<String, String> {
 }
 
 /// Returns true if a value of [`stored_settings`] had a malformed `\u` escape.
-pub(crate) fn has_malformed_unicode_escape(value: &str) -> bool {
+pub fn has_malformed_unicode_escape(value: &str) -> bool {
     value.contains(char::REPLACEMENT_CHARACTER)
 }
 

@@ -9,14 +9,14 @@ use encoding_rs::{Encoding, GB18030, UTF_8};
 use std::borrow::Cow;
 
 /// Decodes a file. Without a byte order mark, each line is UTF-8 if it can be, and GBK otherwise.
-pub(crate) fn decode_text_file(bytes: &[u8]) -> String {
+pub fn decode_text_file(bytes: &[u8]) -> String {
     let (encoding, mark_len) = encoding_of(bytes);
     decode_as(encoding, bytes.get(mark_len..).unwrap_or_default())
 }
 
 /// Decodes the end of a file that starts with `head`. For UTF-16, `tail` must start at an even
 /// offset.
-pub(crate) fn decode_text_file_tail(head: &[u8], tail: &[u8]) -> String {
+pub fn decode_text_file_tail(head: &[u8], tail: &[u8]) -> String {
     let text = decode_as(encoding_of(head).0, tail);
     text.strip_prefix('\u{feff}')
         .map(str::to_owned)
@@ -24,7 +24,7 @@ pub(crate) fn decode_text_file_tail(head: &[u8], tail: &[u8]) -> String {
 }
 
 /// Returns true if a file begins with a byte order mark of UTF-16, as PowerShell writes it.
-pub(crate) fn is_utf16(head: &[u8]) -> bool {
+pub fn is_utf16(head: &[u8]) -> bool {
     encoding_of(head).0 != UTF_8
 }
 

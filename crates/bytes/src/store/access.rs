@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 /// The owner, group and permissions of one path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Ownership {
+pub struct Ownership {
     pub uid: u32,
     pub gid: u32,
     /// The read and write permission bits. Execute bits are dropped, so that a file and its folder
@@ -48,7 +48,7 @@ impl Ownership {
 /// The ownership of every path in a store. Only paths that differ from their folder are recorded,
 /// so most stores need one entry.
 #[derive(Clone, Default)]
-pub(crate) struct OwnershipMap {
+pub struct OwnershipMap {
     differing: BTreeMap<StorePath, Ownership>,
     /// True if the user who runs storescope has no write permission on the store's top folder.
     pub is_read_only_here: bool,

@@ -13,7 +13,7 @@ use std::rc::Rc;
 
 /// The failed reads of one opened input. Every store that is derived from it shares them.
 #[derive(Clone, Default)]
-pub(crate) struct FailedReads(Rc<RefCell<Failures>>);
+pub struct FailedReads(Rc<RefCell<Failures>>);
 
 #[derive(Default)]
 struct Failures {
@@ -59,7 +59,7 @@ impl FailedReads {
 
 impl Store {
     /// Starts a new record of the failed reads of this store's files.
-    pub(crate) fn record_failed_reads(&mut self) {
+    pub fn record_failed_reads(&mut self) {
         self.failed_reads = FailedReads::default();
         for (path, file) in &mut self.files {
             *file = Rc::new(MonitoredFile {

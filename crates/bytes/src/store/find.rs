@@ -161,7 +161,7 @@ fn find_end_in_parallel(file: &dyn ReadAt, part: Range<u64>) -> Option<u64> {
 
 /// A scanner for finding the end of a file's data in parallel. For each block, it outputs the
 /// length without the trailing zeros.
-pub(crate) struct DataEndScanner;
+pub struct DataEndScanner;
 
 impl RecordScanner for DataEndScanner {
     fn find_first_record(&self, _: &[u8], _: u64) -> Option<usize> {

@@ -8,7 +8,6 @@ use serde::{Deserialize, Serialize};
 
 /// What a directory is to the broker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum DirectoryRole {
     /// RocketMQ's root, or one of Kafka's log directories.
     Store,
@@ -59,7 +58,7 @@ pub struct Host {
 
 /// The files of a [`Host`].
 #[derive(Clone)]
-pub(crate) struct ListedHost {
+pub struct ListedHost {
     pub broker: String,
     /// The directories that the broker opens, each with its folder in the input if it exists.
     pub opened: Vec<(HostDirectory, Option<StorePath>)>,
@@ -89,6 +88,6 @@ impl ListedHost {
 
 /// Log files of a store in a directory that its broker will not open.
 pub struct MisplacedLog<'h> {
-    pub(crate) directory: &'h HostDirectory,
-    pub(crate) files: Store,
+    pub directory: &'h HostDirectory,
+    pub files: Store,
 }

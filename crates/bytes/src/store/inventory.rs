@@ -23,7 +23,7 @@ use std::collections::BTreeSet;
 
 /// What a row of the table lists.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum EntryKind {
+pub enum EntryKind {
     Setting,
     HostSetting,
     Path,
@@ -37,7 +37,7 @@ enum Class {
 }
 
 /// One setting or path, or a pattern for several.
-pub(crate) struct Entry {
+pub struct Entry {
     pub kind: EntryKind,
     class: Class,
     pub name: &'static str,
@@ -53,7 +53,7 @@ impl Entry {
 }
 
 /// The parsed table of one broker.
-pub(crate) struct Inventory(Vec<Entry>);
+pub struct Inventory(Vec<Entry>);
 
 impl Inventory {
     pub fn parse(table: &'static str) -> Self {
@@ -162,7 +162,7 @@ fn matches(pattern: &str, text: &str) -> bool {
 impl Inventory {
     /// Asserts that the table agrees with what was recorded from real brokers. A line of `settings`
     /// has a name, and its default after a tab. A line of `paths` has one path.
-    pub(crate) fn assert_classifies(&self, settings: &str, paths: &str) {
+    pub fn assert_classifies(&self, settings: &str, paths: &str) {
         let find = |is_path: bool, name: &str| {
             let mut entries = self.0.iter();
             entries.find(|entry| {

@@ -7,7 +7,7 @@ use std::rc::Rc;
 /// Holds one value of each type. Clones share their values, so the user of a value must check that
 /// it applies to the files at hand.
 #[derive(Clone, Default)]
-pub(crate) struct Memo(Rc<RefCell<Vec<Rc<dyn Any>>>>);
+pub struct Memo(Rc<RefCell<Vec<Rc<dyn Any>>>>);
 
 impl Memo {
     /// Returns the value of type `T`, which is created on first use.

@@ -3,35 +3,35 @@
 //! This module knows nothing about brokers, which each interpret the paths themselves. Simulated
 //! writes go to an [`overlay`].
 
-pub(crate) mod access;
+pub mod access;
 pub mod archive;
 pub mod as_tar;
 pub mod as_zip;
-pub(crate) mod cache;
+pub mod cache;
 mod compressed_page;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod disk;
-pub(crate) mod failed_reads;
+pub mod failed_reads;
 pub mod find;
 pub mod host;
 pub mod in_page;
-pub(crate) mod inventory;
+pub mod inventory;
 mod memo;
 pub mod overlay;
 pub mod partial_file;
 mod read_at;
-pub(crate) mod same_bytes;
+pub mod same_bytes;
 mod scratch;
 pub mod spliced;
-pub(crate) mod spool;
+pub mod spool;
 pub mod stripes;
-pub(crate) mod surroundings;
+pub mod surroundings;
 mod window;
 mod written_page;
 
 pub use read_at::{MemoryFileWithMtime, ReadAt, ReadError};
-pub(crate) use read_at::{read_at_most, read_range};
-pub(crate) use scratch::{ScratchFile, TEMP_FILE, TempFileFactory};
+pub use read_at::{read_at_most, read_range};
+pub use scratch::{ScratchFile, TEMP_FILE, TempFileFactory};
 pub use surroundings::NearbyFiles;
 pub use window::{PAGE, ReadWindow};
 
@@ -171,35 +171,35 @@ pub struct Store {
     disk: Option<DiskUsage>,
     /// The owners and modes of the files. They are known only for a store opened directly from a
     /// folder on disk or a tar archive.
-    pub(crate) accesses: access::OwnershipMap,
+    pub accesses: access::OwnershipMap,
     /// The stores of other nodes with the same logs. A repair plan may copy data from them.
-    pub(crate) replicas: Rc<[Store]>,
+    pub replicas: Rc<[Store]>,
     /// The settings that name the broker, from the file that was found with this store. They show
     /// whether another store is a replica.
-    pub(crate) host_settings: Rc<BTreeMap<String, String>>,
+    pub host_settings: Rc<BTreeMap<String, String>>,
     /// The settings with which it was opened, from any source. They can decide the format of files,
     /// so edited copies keep them.
-    pub(crate) opening_settings: Rc<BTreeMap<String, String>>,
+    pub opening_settings: Rc<BTreeMap<String, String>>,
     /// If this store combines several directories, the input path and the files of each one. Empty
     /// for a store in a single directory.
-    pub(crate) directories: Rc<[(StorePath, Store)]>,
+    pub directories: Rc<[(StorePath, Store)]>,
     /// The reads that have failed since the input was opened.
-    pub(crate) failed_reads: failed_reads::FailedReads,
+    pub failed_reads: failed_reads::FailedReads,
     /// The results that simulations of this store and of its edited copies share.
-    pub(crate) memo: memo::Memo,
+    pub memo: memo::Memo,
     /// The folders that a symbolic link in the input leads to. Their contents are listed twice.
-    pub(crate) link_targets: BTreeSet<StorePath>,
-    pub(crate) surroundings: Rc<surroundings::Surroundings>,
+    pub link_targets: BTreeSet<StorePath>,
+    pub surroundings: Rc<surroundings::Surroundings>,
     /// What else the broker's host shows. A copy of a store has none.
-    pub(crate) host: Option<Rc<host::ListedHost>>,
+    pub host: Option<Rc<host::ListedHost>>,
     /// True if queue files were provided without their folders, so that the broker can have others.
-    pub(crate) has_loose_queues: bool,
+    pub has_loose_queues: bool,
     /// The version that the broker's own log names, if the log was provided.
-    pub(crate) logged_version: Option<String>,
+    pub logged_version: Option<String>,
     /// The mount point of the disk whose usage was measured.
-    pub(crate) mount_point: Option<String>,
+    pub mount_point: Option<String>,
     /// The folders of the input that are on other disks than that one.
-    pub(crate) on_other_disks: Vec<StorePath>,
+    pub on_other_disks: Vec<StorePath>,
 }
 
 /// The usage of the disk that holds a store, in bytes.
@@ -219,7 +219,7 @@ impl DiskUsage {
 
     /// Returns a disk that is `percent` full. Its size is unknown, so it is taken to be large:
     /// deleting a few files then frees little, which is the worse case.
-    pub(crate) fn filled_to(percent: u8) -> Self {
+    pub fn filled_to(percent: u8) -> Self {
         const BYTES_PER_PERCENT: u64 = 10 << 30;
         let bytes = |percent| u64::from(percent).saturating_mul(BYTES_PER_PERCENT);
         Self {
@@ -268,7 +268,7 @@ impl Store {
     }
 
     /// The name of every file that a repair leaves in a store begins with this.
-    pub(crate) const MARK_PREFIX: &str = ".storescope-";
+    pub const MARK_PREFIX: &str = ".storescope-";
 
     /// A repair keeps this file in each directory from before its first change until the result is
     /// verified or reverted.
@@ -401,7 +401,7 @@ impl Store {
 
     /// Returns a store with only the files below `dir`, under the same paths. The cost does not
     /// depend on the number of other files.
-    pub(crate) fn only_folder(&self, dir: &StorePath) -> Self {
+    pub fn only_folder(&self, dir: &StorePath) -> Self {
         let files = self.files.range(dir.join("")..);
         let files = files.take_while(|(path, _)| path.below(dir).is_some());
         let mut folder = self.emptied();

@@ -295,7 +295,7 @@ impl ReadAt for OverlayFile {
 }
 
 /// The bytes that were written at the start of a file. Other files can share its full pages.
-pub(crate) struct WrittenPrefix {
+pub struct WrittenPrefix {
     pub len: u64,
     full_pages: Vec<Option<Rc<Page>>>,
     rest: Vec<u8>,
@@ -371,7 +371,7 @@ impl Overlay {
     }
 
     /// Yields the input files without the writes of the simulation, including deleted files.
-    pub(crate) fn input_files(&self) -> impl Iterator<Item = (&StorePath, &Rc<dyn ReadAt>)> {
+    pub fn input_files(&self) -> impl Iterator<Item = (&StorePath, &Rc<dyn ReadAt>)> {
         let inputs = self.files.iter().filter(|file| file.size_before.is_some());
         inputs.filter_map(|file| Some((&file.path, file.base.as_ref()?)))
     }
@@ -406,11 +406,7 @@ impl Overlay {
     }
 
     /// Returns the first `len` bytes of a file, all of which must have been written.
-    pub(crate) fn written_prefix(
-        &self,
-        file: FileNo,
-        len: u64,
-    ) -> Result<WrittenPrefix, ReadError> {
+    pub fn written_prefix(&self, file: FileNo, len: u64) -> Result<WrittenPrefix, ReadError> {
         let pages = self
             .files
             .get(file.0)
@@ -428,11 +424,7 @@ impl Overlay {
     }
 
     /// Overwrites the start of a file, which must be at least as long as `prefix`.
-    pub(crate) fn write_prefix(
-        &mut self,
-        file: FileNo,
-        prefix: &WrittenPrefix,
-    ) -> Result<(), ReadError> {
+    pub fn write_prefix(&mut self, file: FileNo, prefix: &WrittenPrefix) -> Result<(), ReadError> {
         let Some(file) = self.files.get_mut(file.0) else {
             return Ok(());
         };
@@ -448,7 +440,7 @@ impl Overlay {
 
     /// Returns true if the written pages alone show that the file at `path` is the same in both
     /// overlays. This reads and decompresses nothing.
-    pub(crate) fn has_same_written_file(&self, other: &Self, path: &StorePath) -> bool {
+    pub fn has_same_written_file(&self, other: &Self, path: &StorePath) -> bool {
         let files = [self, other].map(|disk| disk.files.get(disk.find(path)?.0));
         let [Some(left), Some(right)] = files else {
             return false;

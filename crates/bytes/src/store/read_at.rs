@@ -106,14 +106,14 @@ impl ReadError {
     }
 
     /// Returns an error that concerns an entire file.
-    pub(crate) fn of_file(file: impl fmt::Display, why: impl Into<String>) -> Self {
+    pub fn of_file(file: impl fmt::Display, why: impl Into<String>) -> Self {
         Self::at(0, 0, why).in_file(&file.to_string())
     }
 
     /// Returns the error for an operation that storescope does not implement for this broker.
     /// Callers use it instead of an empty result, which would wrongly suggest that nothing was
     /// found.
-    pub(crate) fn unsupported(broker: &str, operation: &str) -> Self {
+    pub fn unsupported(broker: &str, operation: &str) -> Self {
         Self::of_file(".", format!("{operation}{UNSUPPORTED}{broker}"))
     }
 
@@ -249,12 +249,12 @@ impl ReadAt for Vec<u8> {
 }
 
 /// Reads `len` bytes at `offset`, or fewer if the file ends first.
-pub(crate) fn read_at_most(file: &dyn ReadAt, offset: u64, len: u64) -> Result<Vec<u8>, ReadError> {
+pub fn read_at_most(file: &dyn ReadAt, offset: u64, len: u64) -> Result<Vec<u8>, ReadError> {
     read_range(file, offset..file.size().min(offset.saturating_add(len)))
 }
 
 /// Reads a range of a file into a new buffer.
-pub(crate) fn read_range(file: &dyn ReadAt, range: Range<u64>) -> Result<Vec<u8>, ReadError> {
+pub fn read_range(file: &dyn ReadAt, range: Range<u64>) -> Result<Vec<u8>, ReadError> {
     let mut bytes = vec![0; crate::decode::num::usize_of(range.end.saturating_sub(range.start))];
     file.read_exact_at(range.start, &mut bytes).map(|()| bytes)
 }

@@ -10,25 +10,18 @@ const BLOCK_BYTES: u64 = 256 << 10;
 
 /// Returns true if both files get the bytes of `range` from the same underlying file. This reads
 /// nothing.
-pub(crate) fn share_bytes(
-    left: &Rc<dyn ReadAt>,
-    right: &Rc<dyn ReadAt>,
-    range: &Range<u64>,
-) -> bool {
+pub fn share_bytes(left: &Rc<dyn ReadAt>, right: &Rc<dyn ReadAt>, range: &Range<u64>) -> bool {
     Rc::ptr_eq(origin_of(left, range), origin_of(right, range))
 }
 
 /// Returns true if both files are the same input file, or edited copies of it.
-pub(crate) fn have_same_origin(left: &Rc<dyn ReadAt>, right: &Rc<dyn ReadAt>) -> bool {
+pub fn have_same_origin(left: &Rc<dyn ReadAt>, right: &Rc<dyn ReadAt>) -> bool {
     // No edit touches an empty range.
     share_bytes(left, right, &(0..0))
 }
 
 /// Returns the file from which `file` gets the bytes of `range`.
-pub(crate) fn origin_of<'f>(
-    mut file: &'f Rc<dyn ReadAt>,
-    range: &Range<u64>,
-) -> &'f Rc<dyn ReadAt> {
+pub fn origin_of<'f>(mut file: &'f Rc<dyn ReadAt>, range: &Range<u64>) -> &'f Rc<dyn ReadAt> {
     while let Some(base) = file.base_file_if_unedited(range) {
         file = base;
     }
@@ -36,7 +29,7 @@ pub(crate) fn origin_of<'f>(
 }
 
 /// Returns true if both files have at least `len` bytes, and those are the same.
-pub(crate) fn have_same_prefix(
+pub fn have_same_prefix(
     left: &Rc<dyn ReadAt>,
     right: &Rc<dyn ReadAt>,
     len: u64,

@@ -3,15 +3,15 @@
 use std::io::{self, Read, Seek, Write};
 
 /// An open temporary file.
-pub(crate) trait ScratchFile: Read + Write + Seek {}
+pub trait ScratchFile: Read + Write + Seek {}
 impl<T: Read + Write + Seek> ScratchFile for T {}
 
 /// Creates a temporary file that has no name and disappears when it is closed.
-pub(crate) type TempFileFactory = fn() -> io::Result<Box<dyn ScratchFile>>;
+pub type TempFileFactory = fn() -> io::Result<Box<dyn ScratchFile>>;
 
 /// This platform's way to create a temporary file.
 #[cfg(not(target_arch = "wasm32"))]
-pub(crate) const TEMP_FILE: Option<TempFileFactory> = Some(super::disk::temp_file);
+pub const TEMP_FILE: Option<TempFileFactory> = Some(super::disk::temp_file);
 /// A browser has no temporary files.
 #[cfg(target_arch = "wasm32")]
-pub(crate) const TEMP_FILE: Option<TempFileFactory> = None;
+pub const TEMP_FILE: Option<TempFileFactory> = None;

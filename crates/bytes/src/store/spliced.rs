@@ -15,12 +15,12 @@ pub struct FileSlice {
 }
 
 impl FileSlice {
-    pub(crate) fn new(file: Rc<dyn ReadAt>, range: Range<u64>) -> Self {
+    pub fn new(file: Rc<dyn ReadAt>, range: Range<u64>) -> Self {
         let file = Some(file);
         Self { file, range }
     }
 
-    pub(crate) fn zeros(length: u64) -> Self {
+    pub fn zeros(length: u64) -> Self {
         let range = 0..length;
         Self { file: None, range }
     }
@@ -56,7 +56,7 @@ impl FileSlice {
         starts.map(|start| self.slice(start..start.saturating_add(CHUNK_BYTES)))
     }
 
-    pub(crate) fn is_zeros(&self) -> bool {
+    pub fn is_zeros(&self) -> bool {
         self.file.is_none()
     }
 
@@ -96,13 +96,13 @@ pub struct SplicedFile {
 
 impl SplicedFile {
     /// Returns an unchanged view of `file`.
-    pub(crate) fn over(file: &Rc<dyn ReadAt>) -> Self {
+    pub fn over(file: &Rc<dyn ReadAt>) -> Self {
         let mut spliced = Self::default().replacing(Some(file));
         spliced.push(FileSlice::new(file.clone(), 0..file.size()));
         spliced
     }
 
-    pub(crate) fn replacing(self, original: Option<&Rc<dyn ReadAt>>) -> Self {
+    pub fn replacing(self, original: Option<&Rc<dyn ReadAt>>) -> Self {
         let original = original.cloned();
         Self { original, ..self }
     }
@@ -119,7 +119,7 @@ impl SplicedFile {
     }
 
     /// Appends a range of `other`.
-    pub(crate) fn append(&mut self, other: &Self, range: Range<u64>) {
+    pub fn append(&mut self, other: &Self, range: Range<u64>) {
         for (_, slice) in other.slices_in(range) {
             self.push(slice);
         }
@@ -140,12 +140,12 @@ impl SplicedFile {
     }
 
     /// Truncates the file, or extends it with zeros.
-    pub(crate) fn set_len(&mut self, length: u64) {
+    pub fn set_len(&mut self, length: u64) {
         self.slices = self.slices_in(0..length).collect();
         self.push(FileSlice::zeros(length.saturating_sub(self.size())));
     }
 
-    pub(crate) fn write(&mut self, position: u64, slice: FileSlice) {
+    pub fn write(&mut self, position: u64, slice: FileSlice) {
         let before = self.clone();
         self.set_len(position);
         self.push(slice);
@@ -153,11 +153,11 @@ impl SplicedFile {
     }
 
     /// Returns true if the original has these bytes at the same position.
-    pub(crate) fn is_in_place(&self, position: u64, slice: &FileSlice) -> bool {
+    pub fn is_in_place(&self, position: u64, slice: &FileSlice) -> bool {
         slice.range.start == position && self.original.iter().any(|file| slice.is_of(file))
     }
 
-    pub(crate) fn is_unchanged(&self) -> bool {
+    pub fn is_unchanged(&self) -> bool {
         let original = self.base_file_if_unedited(&(0..self.size()));
         original.is_some_and(|file| file.size() == self.size())
     }

@@ -12,7 +12,7 @@ const MEMORY_BYTES: u64 = 16 << 20;
 
 /// A file that only grows.
 #[derive(Default)]
-pub(crate) struct Spool(Rc<SpoolFile>);
+pub struct Spool(Rc<SpoolFile>);
 
 struct SpoolFile {
     storage: RefCell<Box<dyn ScratchFile>>,

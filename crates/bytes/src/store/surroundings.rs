@@ -14,7 +14,7 @@ pub struct NearbyFiles {
 /// Where an input is on its host, and what is near it. It is known only for directories on a local
 /// disk.
 #[derive(Default)]
-pub(crate) struct Surroundings {
+pub struct Surroundings {
     /// The absolute path of the input's root.
     pub root: String,
     /// The folders above the input, the nearest first.
@@ -22,7 +22,7 @@ pub(crate) struct Surroundings {
 }
 
 /// A folder above the input.
-pub(crate) struct FolderAbove {
+pub struct FolderAbove {
     /// The absolute path.
     pub path: String,
     /// True if the input is directly in this folder.

@@ -2,16 +2,16 @@
 //! many messages are lost.
 
 use super::Analysis;
-use crate::broker::RecoveryResult;
-use crate::contents::loss_table::{LostTopic, LostTopics};
 use crate::lab::{self, SimulationError};
-use crate::model::result::losses::Loss;
-use crate::model::result::outcome::{AlternativeReleases, EndKind};
-use crate::model::result::plan::Plan;
-use crate::model::{Outcome, Progress};
 use crate::planner::assessment::assess;
-use crate::view_model::text::fill_sentences;
 use std::collections::BTreeMap;
+use storescope_model::broker::RecoveryResult;
+use storescope_model::contents::loss_table::{LostTopic, LostTopics};
+use storescope_model::result::losses::Loss;
+use storescope_model::result::outcome::{AlternativeReleases, EndKind};
+use storescope_model::result::plan::Plan;
+use storescope_model::{Outcome, Progress};
+use storescope_view::text::fill_sentences;
 
 /// The number of lost messages that are kept individually. Further ones are merged into ranges of
 /// consecutive offsets per queue.

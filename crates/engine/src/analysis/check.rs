@@ -1,11 +1,11 @@
 //! Searches the store for damage, and adds the findings on which the advice rests.
 
 use super::Analysis;
-use crate::broker::BadRequest;
-use crate::model::Progress;
-use crate::model::result::check_report::CheckReport;
 use crate::operations;
-use crate::view_model::text;
+use storescope_model::Progress;
+use storescope_model::broker::BadRequest;
+use storescope_model::result::check_report::CheckReport;
+use storescope_view::text;
 
 impl Analysis {
     /// Reads the entire store and reports all damage, including damage that startup does not look

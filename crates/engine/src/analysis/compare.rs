@@ -1,20 +1,21 @@
 //! Compares two startups, and the logs and consumer offsets of several nodes.
 
 use super::{Analysis, Answers};
-use crate::broker::RecoveryOptions;
 use crate::cluster::{self, Node};
-use crate::contents::consumer_offsets::ConsumerOffsets;
-use crate::contents::log_pair::LogComparison;
-use crate::contents::node_pair::NodePairComparison;
-use crate::contents::replicas::ReplicaComparison;
-use crate::contents::rows::Explanation;
 use crate::input;
-use crate::lab::{SimulationError, WhatIf};
-use crate::model::{Outcome, Progress};
+use crate::lab::SimulationError;
 use crate::planner::assessment::{AssessmentScope, record_losses};
-use crate::store::{ReadError, Store};
-use crate::view_model::text;
 use std::rc::Rc;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::contents::consumer_offsets::ConsumerOffsets;
+use storescope_model::contents::log_pair::LogComparison;
+use storescope_model::contents::node_pair::NodePairComparison;
+use storescope_model::contents::replicas::ReplicaComparison;
+use storescope_model::contents::rows::Explanation;
+use storescope_model::what_if::WhatIf;
+use storescope_model::{Outcome, Progress};
+use storescope_view::text;
 
 /// Why a node cannot serve as a replica of another.
 #[derive(Debug)]
@@ -91,7 +92,7 @@ impl Analysis {
             asked: self.options.clone(),
             edits: self.options.edits.clone(),
         };
-        let mut recovery = scenario.recover(self.store(), &mut drop)?;
+        let mut recovery = crate::lab::recover(&scenario, self.store(), &mut drop)?;
         if let Err(error) = record_losses(self.store(), &mut recovery, &self.options) {
             report_error(error);
         }

@@ -1,16 +1,16 @@
 //! Builds the diagnosis of a store once, and writes it into the outcome.
 
 use super::Analysis;
-use crate::advice::{Diagnosis, action_for};
-use crate::broker::BadRequest;
 use crate::input;
-use crate::model::result::advice::AdvisedAction;
-use crate::model::result::plan::Plan;
-use crate::model::{Outcome, Progress};
 use crate::planner::assessment::record_assessment;
-use crate::view_model::summary::{Diagnosed, Invocation};
-use crate::view_model::text;
 use std::rc::Rc;
+use storescope_advice::{Diagnosis, action_for};
+use storescope_model::broker::BadRequest;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::plan::Plan;
+use storescope_model::{Outcome, Progress};
+use storescope_view::summary::{Diagnosed, Invocation};
+use storescope_view::text;
 
 /// A diagnosis, which holds until another read fails.
 #[derive(Clone)]

@@ -2,14 +2,14 @@
 
 use super::Analysis;
 use super::assessment::LossRunCollector;
-use crate::broker::RecoveryOptions;
-use crate::capsule::checksums::Checksums;
-use crate::capsule::pack::PackedCapsule;
-use crate::evidence::{Evidence, inputs};
 use crate::lab::SimulationError;
-use crate::model::result::check_report::CheckReport;
-use crate::model::result::outcome::EndKind;
-use crate::model::{Outcome, Progress};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::evidence::{Evidence, inputs};
+use storescope_model::result::check_report::CheckReport;
+use storescope_model::result::outcome::EndKind;
+use storescope_model::{Outcome, Progress};
+use storescope_view::capsule::checksums::Checksums;
+use storescope_view::capsule::pack::PackedCapsule;
 
 impl Analysis {
     /// Collects all answers for a report or a capsule, and sets the scope that those need. For a

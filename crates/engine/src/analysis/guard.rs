@@ -2,12 +2,12 @@
 //! startup, because no plan is searched.
 
 use super::Analysis;
-use crate::advice::{Boot, GuardVerdict, RepairRefusal, UnattendedRepair, UnseenLoss};
-use crate::broker::{BadRequest, RecoveryOptions};
 use crate::input;
 use crate::lab::SimulationError;
-use crate::model::{Outcome, Progress};
 use crate::planner::unrepaired::assess_unrepaired;
+use storescope_advice::{Boot, GuardVerdict, RepairRefusal, UnattendedRepair, UnseenLoss};
+use storescope_model::broker::{BadRequest, RecoveryOptions};
+use storescope_model::{Outcome, Progress};
 
 /// One store before an unattended startup. It is faster than an [`Analysis`], because it leaves out
 /// the side effects of the startup.
@@ -55,7 +55,7 @@ impl Analysis {
 
     /// Returns this node's id and the name of its commit log among the other nodes, as far as the
     /// files and the settings show them.
-    pub fn node_names(&self) -> crate::broker::identity::NodeNames {
+    pub fn node_names(&self) -> storescope_model::broker::identity::NodeNames {
         input::model_for(self.store(), self.options()).node_names(self.store(), self.options())
     }
 }

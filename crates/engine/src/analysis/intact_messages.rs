@@ -2,15 +2,15 @@
 //! count of losses. Only the files that the plan edits are read.
 
 use super::Analysis;
-use crate::broker::RecoveryOptions;
-use crate::broker::salvage::{LogEntry, LogEntryOrDamage};
-use crate::decode::num::u64_of;
 use crate::input;
-use crate::model::Location;
-use crate::model::edit::{self, Edit};
-use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeMap;
 use std::ops::Range;
+use storescope_bytes::decode::num::u64_of;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::Location;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::broker::salvage::{LogEntry, LogEntryOrDamage};
+use storescope_model::edit::{self, Edit};
 
 /// What a plan does to the intact messages in the files that it edits.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

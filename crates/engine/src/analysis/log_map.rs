@@ -2,13 +2,15 @@
 //! begins and ends and what kind it is.
 
 use super::Analysis;
-use crate::contents::log_records::{LogPoint, LogRecord};
-use crate::contents::loss_map::{DamagedRange, DiagramRowLosses, LossClass, LossMap, LossRanges};
-use crate::evidence::Evidence;
 use crate::input;
-use crate::model::{Location, Outcome};
 use crate::planner::damage::diagnose;
-use crate::store::ReadError;
+use storescope_bytes::store::ReadError;
+use storescope_model::contents::log_records::{LogPoint, LogRecord};
+use storescope_model::contents::loss_map::{
+    DamagedRange, DiagramRowLosses, LossClass, LossMap, LossRanges,
+};
+use storescope_model::evidence::Evidence;
+use storescope_model::{Location, Outcome};
 
 /// Further damage is drawn from the lost messages alone, without a size or a kind.
 const MAX_DAMAGED_RANGES: usize = 256;

@@ -1,16 +1,16 @@
 //! Reads the records in a part of a log, and gives each the fate that the list of losses has.
 
 use super::Analysis;
-use crate::contents::log_records::{
+use std::collections::BTreeMap;
+use storescope_bytes::store::ReadError;
+use storescope_model::Progress;
+use storescope_model::contents::log_records::{
     LogPoint, LogRecord, LogSlice, LogWindow, MAX_WINDOW_RECORDS, MessageIdentity, TopicTotals,
     WindowRequest,
 };
-use crate::contents::loss_map::{LossClass, offsets_in_log};
-use crate::contents::loss_table::{LossFilter, LossTable};
-use crate::model::Progress;
-use crate::model::result::losses::{Loss, Slot};
-use crate::store::ReadError;
-use std::collections::BTreeMap;
+use storescope_model::contents::loss_map::{LossClass, offsets_in_log};
+use storescope_model::contents::loss_table::{LossFilter, LossTable};
+use storescope_model::result::losses::{Loss, Slot};
 
 impl Analysis {
     /// Reads what one picture of a log needs. `losses` are those of this analysis.

@@ -45,28 +45,29 @@ pub use node::{ClusterNode, NodeRepair};
 #[cfg(not(target_arch = "wasm32"))]
 pub use open::{OpenError, displaced_names_path, names_file_path};
 pub use repaired::{PathUse, path_use};
+pub use what_if::compare_scenario;
 
-use crate::broker::salvage::{ExportSelection, ExportSummary};
-use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
-use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::input::{self, OpenedStore};
 use crate::lab::SimulationError;
-use crate::model::Progress;
-use crate::model::result::advice::Advice;
-use crate::model::result::check_report::CheckReport;
-use crate::model::result::losses::{Loss, LossCount};
-use crate::model::result::plan::LossTotals;
-use crate::model::result::plan::Plan;
-use crate::model::result::preview::StartupPreview;
-use crate::model::retention::RetentionForecast;
 use crate::operations;
 use crate::planner::assessment::AssessmentScope;
-use crate::store::{ReadError, Store};
-use crate::view_model::summary::Invocation;
 use assessment::Assessment;
 use diagnosis::KnownDiagnosis;
 use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::Progress;
+use storescope_model::broker::salvage::{ExportSelection, ExportSummary};
+use storescope_model::broker::{BadRequest, RecoveryOptions, RecoveryResult};
+use storescope_model::contents::consumer_offsets::ConsumerOffsets;
+use storescope_model::result::advice::Advice;
+use storescope_model::result::check_report::CheckReport;
+use storescope_model::result::losses::{Loss, LossCount};
+use storescope_model::result::plan::LossTotals;
+use storescope_model::result::plan::Plan;
+use storescope_model::result::preview::StartupPreview;
+use storescope_model::retention::RetentionForecast;
+use storescope_view::summary::Invocation;
 
 /// What a program needs to connect [`ClusterNode`]s across hosts. None of it opens a store.
 pub mod nodes {

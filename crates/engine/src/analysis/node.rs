@@ -2,27 +2,27 @@
 //! part of a repair of all nodes.
 
 use super::Analysis;
-use crate::broker::RecoveryOptions;
-use crate::broker::salvage::ExportSelection;
-use crate::broker::staging::StagedEdits;
 use crate::cluster::local::LocalLogs;
 use crate::cluster::peer::{Detail, Reply, Request, Result};
 use crate::cluster::summary::NodeSummary;
 use crate::cluster::unread;
-use crate::contents::filter::Filter;
-use crate::contents::rows::Explanation;
-use crate::evidence::aliases::Aliases;
-use crate::facts;
-use crate::model::edit::Edit;
-use crate::model::result::advice::AdvisedAction;
-use crate::model::result::plan::{FROM_REPLICA, Plan, Repair};
-use crate::model::{Fact, Progress};
-use crate::store::spliced::FileSlice;
-use crate::store::spool::Spool;
-use crate::view_model::cluster::node_report;
-use crate::view_model::summary::Diagnosed;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
+use storescope_bytes::store::spliced::FileSlice;
+use storescope_bytes::store::spool::Spool;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::broker::salvage::ExportSelection;
+use storescope_model::broker::staging::StagedEdits;
+use storescope_model::contents::filter::Filter;
+use storescope_model::contents::rows::Explanation;
+use storescope_model::edit::Edit;
+use storescope_model::evidence::aliases::Aliases;
+use storescope_model::facts;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::plan::{FROM_REPLICA, Plan, Repair};
+use storescope_model::{Fact, Progress};
+use storescope_view::cluster::node_report;
+use storescope_view::summary::Diagnosed;
 
 pub struct ClusterNode {
     name: String,

@@ -2,18 +2,18 @@
 
 use super::summary_files::{read_expanded_summaries, read_summary, summary_files};
 use super::{Analysis, ClusterNode};
-use crate::broker::RecoveryOptions;
 use crate::cluster::compare_peers;
+use storescope_model::broker::RecoveryOptions;
 
 use crate::cluster::peer::{InProcess, Peer, Result, Saved, as_peers};
 use crate::cluster::quick::{compare_quickly, read_all};
-use crate::contents::replicas::ReplicaComparison;
-use crate::contents::rows::Explanation;
-use crate::facts;
 use crate::input::{SUPPORTED, files_named_as_summaries};
-use crate::model::{Fact, Progress};
-use crate::store::Store;
 use std::collections::BTreeSet;
+use storescope_bytes::store::Store;
+use storescope_model::contents::replicas::ReplicaComparison;
+use storescope_model::contents::rows::Explanation;
+use storescope_model::facts;
+use storescope_model::{Fact, Progress};
 
 /// The stores of several nodes, each with the name of its folder, and the summaries of others.
 type StoresAndSummaries = (Vec<(String, Analysis)>, Vec<Saved>);

@@ -1,13 +1,13 @@
 //! Opens a store on disk for an [`Analysis`].
 
 use super::Analysis;
-use crate::broker::{BadRequest, RecoveryOptions};
-use crate::capsule::NAMES_FILE_SUFFIX;
 use crate::input::NEARBY_SETTINGS;
-use crate::store::host::Host;
-use crate::store::{Store, disk};
 use std::path::{Path, PathBuf};
 use std::{fmt, io};
+use storescope_bytes::store::host::Host;
+use storescope_bytes::store::{Store, disk};
+use storescope_model::broker::{BadRequest, RecoveryOptions};
+use storescope_view::capsule::NAMES_FILE_SUFFIX;
 
 /// Why a store could not be opened.
 #[derive(Debug)]

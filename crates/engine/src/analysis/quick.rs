@@ -2,12 +2,12 @@
 //! down while all of the log is read, so this answer is shown in the meantime.
 
 use super::{Analysis, Answers};
-use crate::broker::RecoveryResult;
-use crate::model::Progress;
-use crate::model::result::losses::{Loss, LossCount};
-use crate::model::result::plan::Plan;
 use crate::planner::assessment::{AssessmentScope, visit_losses};
-use crate::store::ReadError;
+use storescope_bytes::store::ReadError;
+use storescope_model::Progress;
+use storescope_model::broker::RecoveryResult;
+use storescope_model::result::losses::{Loss, LossCount};
+use storescope_model::result::plan::Plan;
 
 impl Analysis {
     /// Returns the assessed analysis under [`AssessmentScope::quick`], if that leaves files unread.

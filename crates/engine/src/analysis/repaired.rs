@@ -1,22 +1,22 @@
 //! The analysis of a store after a plan has been applied to it in memory.
 
 use super::{Analysis, Answers};
-use crate::broker::repaired_copy::CopyLayout;
-use crate::broker::{BadRequest, RecoveryOptions};
-use crate::contents::loss_table::LossTable;
-use crate::contents::repaired::RepairedStartup;
 use crate::input::{self, OpenedStore};
 use crate::lab::{SimulationError, options_with_setting_edits};
-use crate::model::Progress;
-use crate::model::edit::{self, Edit};
-use crate::model::result::outcome::{Fate, FileFate};
-use crate::model::result::plan::Plan;
 use crate::operations;
 use crate::planner::with_folders_moved_back;
-use crate::store::find::end_of_data;
-use crate::store::{ReadError, Store, StorePath};
 use std::ops::Range;
 use std::rc::Rc;
+use storescope_bytes::store::find::end_of_data;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::Progress;
+use storescope_model::broker::repaired_copy::CopyLayout;
+use storescope_model::broker::{BadRequest, RecoveryOptions};
+use storescope_model::contents::loss_table::LossTable;
+use storescope_model::contents::repaired::RepairedStartup;
+use storescope_model::edit::{self, Edit};
+use storescope_model::result::outcome::{Fate, FileFate};
+use storescope_model::result::plan::Plan;
 
 /// The endings of segments that retention or compaction had already taken out of the log.
 const OBSOLETE_SUFFIXES: [&str; 2] = [".deleted", ".cleaned"];

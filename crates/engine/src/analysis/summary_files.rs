@@ -3,13 +3,13 @@
 use crate::cluster::peer::{Result, Saved};
 use crate::cluster::summary::NodeSummary;
 use crate::cluster::unread;
-use crate::contents::rows::Explanation;
-use crate::facts;
 use crate::input::{NamedFile, OpenedStore, SUPPORTED, files_named_as_summaries};
-use crate::model::Fact;
-use crate::store::archive::{self, Limits};
-use crate::store::{ReadAt, ReadError, Store, read_at_most};
 use std::rc::Rc;
+use storescope_bytes::store::archive::{self, Limits};
+use storescope_bytes::store::{ReadAt, ReadError, Store, read_at_most};
+use storescope_model::Fact;
+use storescope_model::contents::rows::Explanation;
+use storescope_model::facts;
 
 /// A summary file is one of the given files, or is in a given folder.
 const MAX_DEPTH: usize = 2;

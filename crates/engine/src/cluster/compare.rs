@@ -9,14 +9,17 @@ use super::peer::{Detail, InProcess, Peer, as_peers};
 use super::survey::Survey;
 use super::wiped_quorum::{WipedQuorum, absent_majority};
 use super::{gone, unflushed};
-use crate::broker::RecoveryOptions;
-use crate::contents::node_report::NodeReport;
-use crate::contents::replicas::{ComparedLog, ComparedNode, ReplicaComparison, ReplicaFix};
-use crate::contents::rows::Explanation;
-use crate::model::{Fact, Progress};
-use crate::store::Store;
-use crate::{facts, operations};
+use crate::operations;
 use std::collections::BTreeSet;
+use storescope_bytes::store::Store;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::contents::node_report::NodeReport;
+use storescope_model::contents::replicas::{
+    ComparedLog, ComparedNode, ReplicaComparison, ReplicaFix,
+};
+use storescope_model::contents::rows::Explanation;
+use storescope_model::facts;
+use storescope_model::{Fact, Progress};
 
 /// One node to compare.
 pub struct Node {

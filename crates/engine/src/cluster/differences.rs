@@ -6,12 +6,12 @@ use super::identity::are_connected;
 use super::merge::{ReplicaLogCursor, advance_together};
 use super::summary::{NodeSummary, Run};
 use super::survey::{Replica, SharedLog};
-use crate::broker::salvage::LogReplicationInfo;
-use crate::contents::replicas::{ComparedLog, ReplicaFix, ReplicaLogStatus};
-use crate::decode::num::u64_of;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter::once;
+use storescope_bytes::decode::num::u64_of;
+use storescope_model::broker::salvage::LogReplicationInfo;
+use storescope_model::contents::replicas::{ComparedLog, ReplicaFix, ReplicaLogStatus};
 
 /// Returns true if a message that they share connects all nodes that have messages. The name of
 /// their group connects two nodes too, unless they have different messages at the same offsets.

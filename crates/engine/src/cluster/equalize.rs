@@ -13,13 +13,13 @@ use super::patches::{Damage, LogPlan};
 use super::peer::{Detail, Peer, Reply, Request, Result, ask_each, garbled};
 use super::survey::{SharedLog, Survey};
 use super::wiped_quorum::WipedQuorum;
-use crate::contents::replicas::ReplicaComparison;
-use crate::contents::rows::Explanation;
-use crate::decode::num::u64_of;
-use crate::facts;
-use crate::model::{Fact, Progress};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
+use storescope_bytes::decode::num::u64_of;
+use storescope_model::contents::replicas::ReplicaComparison;
+use storescope_model::contents::rows::Explanation;
+use storescope_model::facts;
+use storescope_model::{Fact, Progress};
 
 /// A cluster that has been compared, and can be repaired.
 pub struct Equalizer {

@@ -7,10 +7,10 @@
 use super::index::Cuts;
 use super::summary::{LogSummary, Run};
 use super::survey::SharedLog;
-use crate::decode::num::{long_len, u64_of};
 use std::collections::BTreeMap;
 use std::iter::{once, successors};
 use std::ops::Range;
+use storescope_bytes::decode::num::{long_len, u64_of};
 
 /// Returns the last few multiples of each power of four. The digests are thus finest at the end of
 /// the log, where copies differ after a crash. A node with many logs has fewer for each.

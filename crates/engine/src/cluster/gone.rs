@@ -7,11 +7,11 @@
 use super::survey::{SharedLog, Survey};
 use super::unflushed::last_time;
 use super::wiped_quorum::{absent_majority, voter_ids};
-use crate::contents::replicas::{GoneNodes, IdentityKind};
-use crate::contents::rows::Explanation;
-use crate::facts;
-use crate::model::Fact;
 use std::collections::BTreeMap;
+use storescope_model::Fact;
+use storescope_model::contents::replicas::{GoneNodes, IdentityKind};
+use storescope_model::contents::rows::Explanation;
+use storescope_model::facts;
 
 /// Fails if the metadata knows no node with one of the IDs, which is then probably mistyped.
 pub(super) fn assess(survey: &Survey) -> Result<GoneNodes, Explanation> {

@@ -8,11 +8,11 @@
 
 use super::summary::Run;
 use super::survey::{Replica, SharedLog};
-use crate::broker::replication::{EpochStarts, epoch_at};
-use crate::contents::replicas::Refusal;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::ops::Range;
+use storescope_model::broker::replication::{EpochStarts, epoch_at};
+use storescope_model::contents::replicas::Refusal;
 
 /// Which copy the history begins with.
 #[derive(Clone, Copy, PartialEq, Eq)]

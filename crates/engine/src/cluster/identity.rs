@@ -1,15 +1,15 @@
 //! Decides whether stores are distinct nodes of one RocketMQ broker group or one Kafka cluster.
 
 use super::summary::NodeSummary;
-use crate::broker::RecoveryOptions;
-use crate::broker::salvage::GroupIdentity;
-use crate::contents::replicas::SameNode;
-use crate::contents::rows::Explanation;
-use crate::facts;
 use crate::input;
-use crate::model::Fact;
-use crate::store::{ReadError, Store};
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::Fact;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::broker::salvage::GroupIdentity;
+use storescope_model::contents::replicas::SameNode;
+use storescope_model::contents::rows::Explanation;
+use storescope_model::facts;
 
 /// Returns the names of the group whose logs a store replicates, if its files or its settings file
 /// show it.

@@ -2,13 +2,13 @@
 //! and needs only the two at its ends to be read again.
 
 use super::summary::Run;
-use crate::broker::replication::{LogFiles, end_of};
-use crate::broker::salvage::{LogEntry, LogEntryOrDamage, LogReplica};
-use crate::model::Location;
-use crate::store::{ReadError, StorePath};
 use std::collections::BTreeSet;
 use std::ops::Bound::{Excluded, Included};
 use std::ops::Range;
+use storescope_bytes::store::{ReadError, StorePath};
+use storescope_model::Location;
+use storescope_model::broker::replication::{LogFiles, end_of};
+use storescope_model::broker::salvage::{LogEntry, LogEntryOrDamage, LogReplica};
 
 const BLOCK_BYTES: u64 = 256 << 10;
 /// A last entry that skips more offsets has a damaged offset, which no later entry contradicts.

@@ -5,26 +5,27 @@ use super::identity::unread;
 use super::index::{Block, Cuts, LogIndex};
 use super::peer::{self, Entries, LogPatches, Reply, Request, garbled};
 use super::summary::{LogSummary, NodeSummary, Run};
-use crate::broker::replication::{
-    LogFiles, Membership, PieceOrigin, QuorumCopy, Splice, end_of, piece_at,
-};
-use crate::broker::salvage::Salvager;
-use crate::broker::staging::{StagedEdits, Staging};
-use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::contents::filter::Filter;
-use crate::contents::rows::Explanation;
-use crate::decode::num::{long_of, u64_of, usize_of};
-use crate::model::edit::{self, Edit};
-use crate::model::finding::FindingRole;
-use crate::model::result::outcome::EndKind;
-use crate::model::{Fact, Progress};
+use crate::input;
 use crate::operations::salvager_for;
-use crate::store::spliced::{FileSlice, SplicedFile};
-use crate::store::spool::Spool;
-use crate::store::{ReadError, Store, StorePath};
-use crate::{facts, input};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::Range;
+use storescope_bytes::decode::num::{long_of, u64_of, usize_of};
+use storescope_bytes::store::spliced::{FileSlice, SplicedFile};
+use storescope_bytes::store::spool::Spool;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::replication::{
+    LogFiles, Membership, PieceOrigin, QuorumCopy, Splice, end_of, piece_at,
+};
+use storescope_model::broker::salvage::Salvager;
+use storescope_model::broker::staging::{StagedEdits, Staging};
+use storescope_model::broker::{RecoveryOptions, RecoveryResult};
+use storescope_model::contents::filter::Filter;
+use storescope_model::contents::rows::Explanation;
+use storescope_model::edit::{self, Edit};
+use storescope_model::facts;
+use storescope_model::finding::FindingRole;
+use storescope_model::result::outcome::EndKind;
+use storescope_model::{Fact, Progress};
 
 /// A reply has at most one block more than this.
 const REPLY_BYTES: usize = 4 << 20;

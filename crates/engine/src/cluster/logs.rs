@@ -5,13 +5,13 @@
 //! Every readable entry is compared, whether or not recovery would keep it. Entries after damage
 //! cannot be read, and are not compared.
 
-use crate::broker::RecoveryOptions;
-pub use crate::contents::log_pair::{EntryTotals, LogComparison};
-use crate::decode::num::u64_of;
 use crate::input;
-use crate::store::{ReadError, Store};
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::BuildHasher;
+use storescope_bytes::decode::num::u64_of;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::broker::RecoveryOptions;
+pub use storescope_model::contents::log_pair::{EntryTotals, LogComparison};
 
 /// The length and hash of an entry's bytes.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -2,18 +2,18 @@
 //! the output of `storescope offsets --json`, or the broker's own consumer offset file, which does
 //! not describe the queues.
 
-use crate::broker::RecoveryOptions;
-use crate::contents::consumer_offsets::ConsumerOffsets;
-use crate::contents::node_pair::NodePairComparison;
-use crate::contents::rows::Explanation;
 use crate::input;
 use crate::operations;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::contents::consumer_offsets::ConsumerOffsets;
+use storescope_model::contents::node_pair::NodePairComparison;
+use storescope_model::contents::rows::Explanation;
 
-use crate::decode::text;
-use crate::facts;
-use crate::model::result::outcome::{EndKind, SCHEMA};
-use crate::model::{Fact, Progress};
-use crate::store::{ReadError, Store, StorePath, read_range};
+use storescope_bytes::decode::text;
+use storescope_bytes::store::{ReadError, Store, StorePath, read_range};
+use storescope_model::facts;
+use storescope_model::result::outcome::{EndKind, SCHEMA};
+use storescope_model::{Fact, Progress};
 
 /// Returns a node's consumer offsets, from a JSON file or by simulating the startup on its store.
 /// The text key of an error is `nodes.<id>`.

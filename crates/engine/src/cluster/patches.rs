@@ -4,11 +4,11 @@ use super::history::{Base, History, Slot};
 use super::peer::LogPatches;
 use super::summary::Run;
 use super::survey::{Replica, SharedLog};
-use crate::broker::replication::Patch;
-use crate::contents::replicas::{LogRepair, Refusal};
-use crate::decode::num::pos_of;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
+use storescope_bytes::decode::num::pos_of;
+use storescope_model::broker::replication::Patch;
+use storescope_model::contents::replicas::{LogRepair, Refusal};
 
 /// A node that cannot come to lead is left to fetch a longer tail after its startup.
 const MAX_FOLLOWER_TAIL_BYTES: u64 = 1 << 30;

@@ -2,13 +2,13 @@
 
 use super::index::Cuts;
 use super::summary::{LogSummary, NodeSummary};
-use crate::broker::replication::{EpochStarts, Patch, PieceOrigin, QuorumCopy};
-use crate::contents::rows::Explanation;
-use crate::facts;
-use crate::model::Fact;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
+use storescope_model::Fact;
+use storescope_model::broker::replication::{EpochStarts, Patch, PieceOrigin, QuorumCopy};
+use storescope_model::contents::rows::Explanation;
+use storescope_model::facts;
 
 /// The text key of an error is `nodes.<id>`.
 pub type Result<T> = std::result::Result<T, Explanation>;
@@ -29,7 +29,6 @@ pub trait Peer {
 }
 
 #[derive(Debug, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Request {
     /// Describe the node with its staged changes.
     Summary(Detail),
@@ -56,7 +55,6 @@ pub enum Request {
 
 /// How much a summary says.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Detail {
     /// Only the entries of the logs. No startup is simulated.
     Entries,
@@ -70,7 +68,6 @@ pub enum Detail {
 }
 
 #[derive(Debug, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Reply {
     Summary(Box<NodeSummary>),
     Logs(BTreeMap<String, LogSummary>),

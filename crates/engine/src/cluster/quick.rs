@@ -3,8 +3,8 @@
 
 use super::compare::compare_remaining_peers;
 use super::peer::{Detail, Peer, Reply, Request, Result, ask_each};
-use crate::contents::replicas::ReplicaComparison;
 use std::collections::BTreeSet;
+use storescope_model::contents::replicas::ReplicaComparison;
 
 /// Compares nodes that were opened with a quick scope. Returns `None` if [`read_all`] would read
 /// nothing more, so that small stores are compared only once.

@@ -8,15 +8,15 @@ use super::local::LocalLogs;
 use super::patches::{Damage, LogPlan};
 use super::peer::{self, Detail, InProcess, as_peers};
 use super::survey::Survey;
-use crate::broker::RecoveryOptions;
 use crate::input;
-use crate::language::Language;
-use crate::model::ids;
-use crate::model::result::plan::{FROM_REPLICA, Repair};
-use crate::store::{ReadError, Store};
-use crate::view_model::compare::nodes::explain_why_not_comparable;
 use std::collections::BTreeSet;
 use std::iter::once;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_language::Language;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::ids;
+use storescope_model::result::plan::{FROM_REPLICA, Repair};
+use storescope_view::compare::nodes::explain_why_not_comparable;
 
 const THIS_NODE: usize = 0;
 

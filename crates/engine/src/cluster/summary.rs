@@ -3,18 +3,18 @@
 //! A summary file is this structure as JSON, with the members `format` and `version` before it.
 //! Later releases must still read it, and must compute the same digests.
 
-use crate::broker::replication::{EpochStarts, Membership};
-use crate::broker::salvage::{LogEntry, LogReplicationInfo};
-use crate::contents::node_report::NodeReport;
-use crate::contents::replicas::IdentityKind;
-use crate::contents::rows::Explanation;
-use crate::decode::hex;
-use crate::decode::text::decode_text_file;
-use crate::facts;
-use crate::model::Fact;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use std::collections::BTreeMap;
+use storescope_bytes::decode::hex;
+use storescope_bytes::decode::text::decode_text_file;
+use storescope_model::Fact;
+use storescope_model::broker::replication::{EpochStarts, Membership};
+use storescope_model::broker::salvage::{LogEntry, LogReplicationInfo};
+use storescope_model::contents::node_report::NodeReport;
+use storescope_model::contents::replicas::IdentityKind;
+use storescope_model::contents::rows::Explanation;
+use storescope_model::facts;
 
 const FORMAT: &str = "storescope-summary";
 /// The version changes only if an older release would misread the file.

@@ -5,9 +5,9 @@ use super::identity::{ensure_none_is_gone, ensure_same_cluster};
 use super::index::Cuts;
 use super::peer::{Detail, Peer, Reply, Request, Result, ask_each, garbled};
 use super::summary::{LogSummary, NodeSummary};
-use crate::broker::replication::{Assignment, Membership};
-use crate::broker::salvage::LogReplicationInfo;
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_model::broker::replication::{Assignment, Membership};
+use storescope_model::broker::salvage::LogReplicationInfo;
 
 /// The ID of a RocketMQ master whose role is fixed.
 const MASTER_ID: &str = "0";

@@ -7,13 +7,13 @@
 use super::peer::{Detail, Peer, Reply, Request, Result, ask_each, garbled};
 use super::summary::NodeSummary;
 use super::survey::Survey;
-use crate::broker::replication::Membership;
-use crate::contents::replicas::QuorumObstacle;
-use crate::contents::rows::Explanation;
-use crate::decode::num::u64_of;
-use crate::facts;
-use crate::model::Fact;
 use std::collections::BTreeSet;
+use storescope_bytes::decode::num::u64_of;
+use storescope_model::Fact;
+use storescope_model::broker::replication::Membership;
+use storescope_model::contents::replicas::QuorumObstacle;
+use storescope_model::contents::rows::Explanation;
+use storescope_model::facts;
 
 /// The voters without the metadata, if a majority may lack the newest copy.
 pub(super) struct WipedQuorum<'s> {

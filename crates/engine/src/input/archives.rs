@@ -1,10 +1,12 @@
 //! Expands the archives among the input files, and reports what could not be opened or listed.
 
-use crate::facts;
-use crate::model::{Fact, Finding, Location, Severity, ids};
-use crate::store::archive::{self, ArchiveError, ArchiveFormat, OpenedArchive, SkipReason};
-use crate::store::{ReadAt, ReadError, Store, StorePath, in_page, read_range};
 use std::rc::Rc;
+use storescope_bytes::store::archive::{
+    self, ArchiveError, ArchiveFormat, OpenedArchive, SkipReason,
+};
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath, in_page, read_range};
+use storescope_model::facts;
+use storescope_model::{Fact, Finding, Location, Severity, ids};
 
 /// The maximum nesting depth of archives, such as a .tar.gz inside a support ticket's .zip.
 const MAX_DEPTH: usize = 4;

@@ -1,8 +1,8 @@
 //! Decides whether several directories belong to one broker.
 
 use super::SUPPORTED;
-use crate::broker::identity::DirectoryEvidence;
-use crate::store::Store;
+use storescope_bytes::store::Store;
+use storescope_model::broker::identity::DirectoryEvidence;
 
 /// The kind of broker that a directory belongs to, with what it shows about that broker, or else
 /// the reason why that is unknown.

@@ -1,16 +1,16 @@
 //! Passes the logs among the input files to the explainer, in chunks and oldest first.
 
 use super::{BrokerList, OpenedStore, server_log};
-use crate::broker::{BrokerModel, RecoveryOptions};
+use storescope_model::broker::{BrokerModel, RecoveryOptions};
 
-use crate::facts;
-use crate::model::{Fact, Finding, Progress, Severity, ids};
-use crate::server_log::PASTED_FILE;
-use crate::server_log::explain::{ExplainedLine, LogExplainer, LogExplanation};
-use crate::store::archive::ArchiveFormat;
-use crate::store::{ReadAt, ReadError, Store, StorePath, read_range};
 use std::cmp::Reverse;
 use std::rc::Rc;
+use storescope_bytes::store::archive::ArchiveFormat;
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath, read_range};
+use storescope_model::facts;
+use storescope_model::server_log::PASTED_FILE;
+use storescope_model::server_log::explain::{ExplainedLine, LogExplainer, LogExplanation};
+use storescope_model::{Fact, Finding, Progress, Severity, ids};
 
 /// If a larger input lacks a store, only the files that are named like logs are read.
 const MAX_FILES_OF_ANY_NAME: usize = 8;
@@ -109,8 +109,8 @@ impl LogReader<'_> {
         name: &str,
         stream: &mut dyn std::io::Read,
     ) -> std::io::Result<()> {
-        use crate::decode::num::u64_of;
         use std::io::{Error, Read};
+        use storescope_bytes::decode::num::u64_of;
         let read_chunk = |stream: &mut dyn Read| {
             let mut chunk = Vec::new();
             stream.take(CHUNK_BYTES).read_to_end(&mut chunk)?;
@@ -123,7 +123,10 @@ impl LogReader<'_> {
             .map_err(Error::other)?
             .is_some()
         {
-            let files = crate::store::archive::open_stream(name, first.as_slice().chain(stream))?;
+            let files = storescope_bytes::store::archive::open_stream(
+                name,
+                first.as_slice().chain(stream),
+            )?;
             return self.read_files(files, &mut |_| {}).map_err(Error::other);
         }
         let mut first = Some(first);
@@ -236,8 +239,8 @@ fn quotes_logs(path: &StorePath) -> bool {
 #[cfg(test)]
 mod tests {
     use crate::input::SUPPORTED;
-    use crate::language::Language;
-    use crate::server_log::catalog::Impact::{Degrades, Fails, Harms, Symptom, Waits};
+    use storescope_language::Language;
+    use storescope_model::server_log::catalog::Impact::{Degrades, Fails, Harms, Symptom, Waits};
 
     #[test]
     fn every_known_line_has_its_texts_and_every_problem_a_headline_and_a_cure() {

@@ -1,10 +1,10 @@
 //! Turns the failed reads of a store into findings that limit the result.
 
 use super::{SUPPORTED, server_log};
-use crate::facts;
-use crate::model::result::outcome::{EndKind, StartupEnd};
-use crate::model::{Fact, Finding, Outcome, Severity, ids};
-use crate::store::{Store, StorePath};
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::facts;
+use storescope_model::result::outcome::{EndKind, StartupEnd};
+use storescope_model::{Fact, Finding, Outcome, Severity, ids};
 
 /// A failed disk can make thousands of files unreadable, so only this many further files are named.
 const MAX_OTHER_NAMES: usize = 10;

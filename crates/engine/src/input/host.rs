@@ -1,12 +1,12 @@
 //! Opens a store on its broker's host, where the settings say which directories belong to it.
 
 use super::{BrokerList, OpenedStore, owners};
-use crate::broker::RecoveryOptions;
-use crate::facts;
-use crate::model::{Fact, Finding, Scope, Severity, ids};
-use crate::store::host::{DirectoryRole, HostDirectory, ListedHost, MisplacedLog};
-use crate::store::{Store, StorePath};
 use std::rc::Rc;
+use storescope_bytes::store::host::{DirectoryRole, HostDirectory, ListedHost, MisplacedLog};
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::facts;
+use storescope_model::{Fact, Finding, Scope, Severity, ids};
 
 impl BrokerList<'_> {
     /// Opens the directories of `host`. `found` are the folders of the input that look like a

@@ -1,10 +1,10 @@
 //! Notes a store that needs more open files or memory maps than some hosts allow.
 
-use crate::broker::BrokerModel;
-use crate::decode::num::u64_of;
-use crate::facts;
-use crate::model::{Finding, Severity, ids};
-use crate::store::Store;
+use storescope_bytes::decode::num::u64_of;
+use storescope_bytes::store::Store;
+use storescope_model::broker::BrokerModel;
+use storescope_model::facts;
+use storescope_model::{Finding, Severity, ids};
 
 /// Linux's default hard limit, to which the JVM raises its own. With two maps for each open file, a
 /// store reaches it long before the default `vm.max_map_count`.

@@ -2,13 +2,13 @@
 //! logged failure still exists.
 
 use super::{OpenedStore, last_startup, server_log};
-use crate::broker::{BrokerModel, RecoveryOptions};
-use crate::facts;
-use crate::model::{Fact, Finding, Severity, ids};
-use crate::server_log::explain::ExplainedLine;
-use crate::server_log::launch::SETTINGS_MISSING;
-use crate::store::StorePath;
-use crate::store::host::ListedHost;
+use storescope_bytes::store::StorePath;
+use storescope_bytes::store::host::ListedHost;
+use storescope_model::broker::{BrokerModel, RecoveryOptions};
+use storescope_model::facts;
+use storescope_model::server_log::explain::ExplainedLine;
+use storescope_model::server_log::launch::SETTINGS_MISSING;
+use storescope_model::{Fact, Finding, Severity, ids};
 
 /// A broker that has used its store this long after a log's last line wrote to another log.
 const STALE_AFTER_MS: i64 = 60_000;

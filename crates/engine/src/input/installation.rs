@@ -1,10 +1,10 @@
 //! Reads a broker's version from the name of its jar, and its directories from its settings.
 
 use super::SUPPORTED;
-use crate::broker::{BrokerConf, BrokerModel, InstalledVersion};
-use crate::facts;
-use crate::model::{Fact, Finding, Severity, ids};
-use crate::store::{ReadAt, StorePath};
+use storescope_bytes::store::{ReadAt, StorePath};
+use storescope_model::broker::{BrokerConf, BrokerModel, InstalledVersion};
+use storescope_model::facts;
+use storescope_model::{Fact, Finding, Severity, ids};
 
 /// The folders of an installation that hold the jars: Kafka's, RocketMQ's and Confluent's.
 pub const JAR_FOLDERS: [&str; 3] = ["libs", "lib", "share/java/kafka"];
@@ -40,16 +40,16 @@ pub fn read_conf_with_broker(
     all.find_map(|broker| Some((*broker, broker.parse_settings_file(file.clone(), bytes)?)))
 }
 
-impl InstalledVersion {
-    /// Makes this the version of `conf`, and returns the finding that says where it comes from.
-    pub(super) fn apply_to(&self, conf: &mut Option<BrokerConf>) -> Finding {
-        let without_settings = || BrokerConf {
-            file_settings: None,
-            ..BrokerConf::new(StorePath::new(&self.jar), [].into())
-        };
-        conf.get_or_insert_with(without_settings).release = Some(self.release.clone());
-        let facts =
-            facts! { jar = Fact::path(&self.jar), release = Fact::word(self.release.clone()) };
-        Finding::new(ids::RELEASE_INSTALLED, Severity::Info, None, facts)
-    }
+/// Makes `installed` the version of `conf`, and returns the finding that says where it comes from.
+pub(super) fn apply_version(
+    installed: &InstalledVersion,
+    conf: &mut Option<BrokerConf>,
+) -> Finding {
+    let without_settings = || BrokerConf {
+        file_settings: None,
+        ..BrokerConf::new(StorePath::new(&installed.jar), [].into())
+    };
+    conf.get_or_insert_with(without_settings).release = Some(installed.release.clone());
+    let facts = facts! { jar = Fact::path(&installed.jar), release = Fact::word(installed.release.clone()) };
+    Finding::new(ids::RELEASE_INSTALLED, Severity::Info, None, facts)
 }

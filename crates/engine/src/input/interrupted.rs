@@ -1,13 +1,13 @@
 //! Reports a recovery that is stopped before it can finish, and estimates how long it needs.
 
-use crate::broker::{BrokerModel, RecoveryOptions};
-use crate::decode::num::long_of;
-use crate::facts;
-use crate::language::numbers::format_duration;
-use crate::model::{Fact, Finding, Severity, ids};
-use crate::server_log::find_interrupted_recoveries;
-use crate::store::Store;
-use crate::view_model::results::startup_time::DEFAULT_DISK_SPEED;
+use storescope_bytes::decode::num::long_of;
+use storescope_bytes::store::Store;
+use storescope_language::numbers::format_duration;
+use storescope_model::broker::{BrokerModel, RecoveryOptions};
+use storescope_model::facts;
+use storescope_model::server_log::find_interrupted_recoveries;
+use storescope_model::{Fact, Finding, Severity, ids};
+use storescope_view::results::startup_time::DEFAULT_DISK_SPEED;
 
 const BYTES_PER_MB: u64 = 1_000_000;
 

@@ -3,16 +3,18 @@
 //! The simulation sees only the store. A broker that failed because of its host or its cluster
 //! fails again, however healthy its files are.
 
-use crate::broker::salvage::LoggedFailure;
-use crate::broker::{BrokerModel, RecoveryOptions};
-use crate::facts;
-use crate::language::keys;
-use crate::model::effect::Cure;
-use crate::model::finding::FindingRole;
-use crate::model::{Fact, Finding, Severity, ids};
-use crate::server_log::explain::{ExplainedLine, LogExplainer, LogExplanation, LoggedStartup};
-use crate::store::Store;
 use std::convert::Infallible;
+use storescope_bytes::store::Store;
+use storescope_language::keys;
+use storescope_model::broker::salvage::LoggedFailure;
+use storescope_model::broker::{BrokerModel, RecoveryOptions};
+use storescope_model::effect::Cure;
+use storescope_model::facts;
+use storescope_model::finding::FindingRole;
+use storescope_model::server_log::explain::{
+    ExplainedLine, LogExplainer, LogExplanation, LoggedStartup,
+};
+use storescope_model::{Fact, Finding, Severity, ids};
 
 /// The number of bytes to read from the end of the log. A broker with thousands of partitions logs
 /// several MiB while it exits.

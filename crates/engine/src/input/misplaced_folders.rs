@@ -1,10 +1,10 @@
 //! Finds folders that have the name of one of the broker's files. Docker creates one when it mounts
 //! a file that does not exist.
 
-use crate::broker::BrokerModel;
-use crate::facts;
-use crate::model::{Finding, Location, Severity, ids};
-use crate::store::{Store, StorePath};
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::broker::BrokerModel;
+use storescope_model::facts;
+use storescope_model::{Finding, Location, Severity, ids};
 
 /// Returns a finding if the store has a folder where the broker expects a file.
 pub(super) fn folder_in_place_of_a_file(

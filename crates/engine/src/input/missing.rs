@@ -1,12 +1,12 @@
 //! Reports the parts of a store that are missing from the input, and how the verdict depends on
 //! them.
 
-use crate::broker::{BadRequest, BrokerModel, RecoveryOptions};
-use crate::facts;
-use crate::model::lab_action::SimulatedWriteOrFault;
-use crate::model::{Fact, Finding, Outcome, Scope, Severity, ids};
-use crate::store::{Store, StorePath};
 use std::rc::Rc;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::broker::{BadRequest, BrokerModel, RecoveryOptions};
+use storescope_model::facts;
+use storescope_model::lab_action::SimulatedWriteOrFault;
+use storescope_model::{Fact, Finding, Outcome, Scope, Severity, ids};
 
 /// The size limit of a log for which recovery is simulated a second time, to see how a missing
 /// shutdown marker file changes the result.

@@ -22,8 +22,6 @@ mod scanners;
 mod server_log;
 mod settings_file;
 
-pub use crate::kafka::open::installation::version_in_confluent_platform;
-pub use crate::kafka::options::file::PROVIDED as UNKNOWN_VALUE;
 pub use directories::{DirectoryIdentity, DirectoryRelation};
 pub use explain::{ExplainedInput, LogReader};
 pub(crate) use failed_reads::add_failed_read_findings;
@@ -33,21 +31,25 @@ pub use installation::{JAR_FOLDERS, installed_version, read_conf_with_broker};
 pub(crate) use nodes::{NamedFile, files_named_as_summaries};
 pub use scanners::deserialize_scanner;
 pub use settings_file::NEARBY_SETTINGS;
+pub use storescope_kafka::open::installation::version_in_confluent_platform;
+pub use storescope_kafka::options::file::PROVIDED as UNKNOWN_VALUE;
 
-use crate::broker::{BadRequest, BrokerConf, BrokerModel, InstalledVersion, RecoveryOptions};
-use crate::capsule::open::Capsule;
-use crate::capsule::{self, Manifest};
-use crate::course::lesson::{self, Lesson};
-use crate::decode::num::usize_of;
-use crate::decode::text;
-use crate::facts;
-use crate::kafka::Kafka;
-use crate::model::{Fact, Finding, Progress, Severity, history, ids};
-use crate::rocketmq::RocketMq;
-use crate::server_log::explain::LogExplanation;
-use crate::store::cache::Cache;
-use crate::store::host::ListedHost;
-use crate::store::{DiskUsage, ReadAt, ReadError, Store, StorePath};
+use storescope_bytes::decode::num::usize_of;
+use storescope_bytes::decode::text;
+use storescope_bytes::store::cache::Cache;
+use storescope_bytes::store::host::ListedHost;
+use storescope_bytes::store::{DiskUsage, ReadAt, ReadError, Store, StorePath};
+use storescope_kafka::Kafka;
+use storescope_model::broker::{
+    BadRequest, BrokerConf, BrokerModel, InstalledVersion, RecoveryOptions,
+};
+use storescope_model::facts;
+use storescope_model::server_log::explain::LogExplanation;
+use storescope_model::{Fact, Finding, Progress, Severity, history, ids};
+use storescope_rocketmq::RocketMq;
+use storescope_view::capsule::open::Capsule;
+use storescope_view::capsule::{self, Manifest};
+use storescope_view::course::lesson::{self, Lesson};
 
 /// A list of brokers in detection order. A store that none of them recognises is assigned to the
 /// last one.
@@ -333,7 +335,7 @@ impl<'b> BrokerList<'b> {
         findings.extend(
             installed
                 .filter(applies)
-                .map(|it| it.apply_to(&mut found.conf)),
+                .map(|it| installation::apply_version(it, &mut found.conf)),
         );
         found.conf
     }

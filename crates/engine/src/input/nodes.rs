@@ -1,12 +1,12 @@
 //! Finds the stores of several nodes in one input.
 
 use super::{BrokerList, OpenedStore};
-use crate::broker::RecoveryOptions;
-use crate::contents::replicas::SUMMARY_ENDING;
-use crate::model::{Finding, Progress};
-use crate::store::{ReadAt, Store, StorePath};
 use std::collections::BTreeSet;
 use std::rc::Rc;
+use storescope_bytes::store::{ReadAt, Store, StorePath};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::contents::replicas::SUMMARY_ENDING;
+use storescope_model::{Finding, Progress};
 
 /// The maximum number of other nodes whose files are used as sources for a repair.
 const MAX_REPLICAS: usize = 8;

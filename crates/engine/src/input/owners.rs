@@ -3,13 +3,13 @@
 //! No file says which user runs the broker. Unless the options name one, it is taken to be the
 //! user, other than root, who owns most of the files that the broker writes.
 
-use crate::broker::{BrokerModel, BrokerUnixUser, RecoveryOptions, RequiredFileAccess};
-use crate::facts;
-use crate::model::{Fact, Finding, Location, Severity, ids};
-use crate::store::access::Ownership;
-use crate::store::{Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter::successors;
+use storescope_bytes::store::access::Ownership;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::broker::{BrokerModel, BrokerUnixUser, RecoveryOptions, RequiredFileAccess};
+use storescope_model::facts;
+use storescope_model::{Fact, Finding, Location, Severity, ids};
 
 const ROOT: u32 = 0;
 

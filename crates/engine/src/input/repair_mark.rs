@@ -1,9 +1,9 @@
 //! Reports a store whose repair has not finished.
 
 use super::OpenedStore;
-use crate::facts;
-use crate::model::{Finding, Severity, ids};
-use crate::store::Store;
+use storescope_bytes::store::Store;
+use storescope_model::facts;
+use storescope_model::{Finding, Severity, ids};
 
 impl OpenedStore {
     /// Adds a finding if the files are only partly repaired. They can then look healthy, because

@@ -1,11 +1,11 @@
 //! The list of stripe scanners, from which a worker rebuilds a serialized one.
 
-use crate::kafka::startup::parallel_crc::BatchScanner;
-use crate::rocketmq::startup::queues::unit_summary::QueueFileScanner;
-use crate::rocketmq::startup::record::summary::IntactRecordScanner;
-use crate::store::find::DataEndScanner;
-use crate::store::stripes::RecordScanner;
 use std::sync::Arc;
+use storescope_bytes::store::find::DataEndScanner;
+use storescope_bytes::store::stripes::RecordScanner;
+use storescope_kafka::startup::parallel_crc::BatchScanner;
+use storescope_rocketmq::startup::queues::unit_summary::QueueFileScanner;
+use storescope_rocketmq::startup::record::summary::IntactRecordScanner;
 
 /// Rebuilds the scanner with which a worker validates its part of a file, from the text that
 /// [`RecordScanner::serialize_for_worker`] produced.

@@ -1,13 +1,13 @@
 //! Finds the broker's own log among the input files, with its rotated and gzipped predecessors.
 
-use crate::decode::text;
-use crate::facts;
-use crate::model::{Finding, Severity, ids};
-use crate::server_log::PASTED_FILE;
-use crate::store::archive::{self, ArchiveFormat, Limits};
-use crate::store::{ReadAt, ReadError, Store, StorePath, read_range};
 use std::cmp::Reverse;
 use std::rc::Rc;
+use storescope_bytes::decode::text;
+use storescope_bytes::store::archive::{self, ArchiveFormat, Limits};
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath, read_range};
+use storescope_model::facts;
+use storescope_model::server_log::PASTED_FILE;
+use storescope_model::{Finding, Severity, ids};
 
 /// The maximum number of bytes to keep for the comparison with the simulated startup. The last
 /// startup is near the end of the log.

@@ -4,14 +4,14 @@
 //! A path in a settings file is only compared with the paths of the stores, and is never opened.
 
 use super::installation::{JAR_FOLDERS, installed_version, is_jar_of_a_broker};
-use crate::broker::identity::SettingsEvidence;
-use crate::broker::{BrokerConf, BrokerModel, InstalledVersion};
-use crate::facts;
-use crate::model::{Fact, Finding, Severity, ids};
-use crate::store::failed_reads::FailedReads;
-use crate::store::surroundings::FolderAbove;
-use crate::store::{NearbyFiles, Store, StorePath};
 use std::cmp::Reverse;
+use storescope_bytes::store::failed_reads::FailedReads;
+use storescope_bytes::store::surroundings::FolderAbove;
+use storescope_bytes::store::{NearbyFiles, Store, StorePath};
+use storescope_model::broker::identity::SettingsEvidence;
+use storescope_model::broker::{BrokerConf, BrokerModel, InstalledVersion};
+use storescope_model::facts;
+use storescope_model::{Fact, Finding, Severity, ids};
 
 /// The settings files and jars that are looked for outside the input. The subfolders are those of
 /// the brokers' distributions.

@@ -5,18 +5,18 @@
 //! from the list, it yields the checksum of the intact record.
 
 use super::SimulationError;
-use crate::broker::{BrokerModel, RecoveryOptions};
-use crate::decode::num::usize_of;
-use crate::decode::{FieldRow, Value};
 use crate::input;
-use crate::model::Location;
-use crate::model::edit::{Edit, apply};
-use crate::model::lab_action::{
+use storescope_bytes::decode::num::usize_of;
+use storescope_bytes::decode::{FieldRow, Value};
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_model::Location;
+use storescope_model::broker::{BrokerModel, RecoveryOptions};
+use storescope_model::edit::{Edit, apply};
+use storescope_model::lab_action::{
     SimulatedMessageSpec, SimulatedWriteOrFault, SurvivingPages, UnflushedRange, WriteStage,
     Xorshift, garbage,
 };
-use crate::model::result::outcome::EndKind;
-use crate::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_model::result::outcome::EndKind;
 
 /// A copy of a store after simulated writes and faults have been applied to it.
 #[derive(Clone)]

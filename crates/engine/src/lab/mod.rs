@@ -5,29 +5,22 @@
 
 pub mod faults;
 
-use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
-use crate::evidence::Evidence;
 use crate::input;
-use crate::model::edit::{self, Edit};
-use crate::model::result::difference::{ComparedVerdictField, verdict_differences};
-use crate::model::result::outcome::{
-    AlternativeReleases, BrokerUsed, EndKind, EntryCounts, Ledger, StartupEnd,
-};
-use crate::model::{Outcome, Progress};
 use crate::operations;
-use crate::store::{ReadError, Store};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt;
 use std::rc::Rc;
-
-/// An alternative scenario: other options, and edits to the store.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct WhatIf {
-    /// The version and settings of the startup.
-    pub asked: RecoveryOptions,
-    pub edits: Vec<Edit>,
-}
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::broker::{BadRequest, RecoveryOptions, RecoveryResult};
+use storescope_model::edit::{self, Edit};
+use storescope_model::evidence::Evidence;
+use storescope_model::result::difference::{ComparedVerdictField, verdict_differences};
+use storescope_model::result::outcome::{
+    AlternativeReleases, BrokerUsed, EndKind, EntryCounts, Ledger, StartupEnd,
+};
+use storescope_model::what_if::{OutcomeSummary, WhatIf};
+use storescope_model::{Outcome, Progress};
 
 /// The reason why a scenario could not be simulated.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -59,60 +52,15 @@ impl fmt::Display for SimulationError {
 
 impl std::error::Error for SimulationError {}
 
-/// A summary of an outcome, without its steps.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct OutcomeSummary {
-    pub end: StartupEnd,
-    pub ledger: Ledger,
-    pub counts: EntryCounts,
-    /// How the verdict differs from that of the baseline startup, which is the left side of each
-    /// difference.
-    pub differs: Vec<ComparedVerdictField>,
-}
-
-impl OutcomeSummary {
-    /// Summarizes an outcome without comparing it.
-    pub fn of(outcome: &Outcome) -> Self {
-        Self {
-            end: outcome.end.clone(),
-            ledger: outcome.ledger,
-            counts: outcome.counts,
-            differs: Vec::new(),
-        }
-    }
-
-    /// Summarizes `other`, with its differences from the baseline `outcome`.
-    pub fn compared_with(outcome: &Outcome, other: &Outcome) -> Self {
-        Self {
-            differs: verdict_differences(outcome, other),
-            ..Self::of(other)
-        }
-    }
-}
-
-impl WhatIf {
-    /// Simulates the startup in this scenario.
-    pub fn recover(
-        &self,
-        store: &Store,
-        progress: &mut dyn FnMut(Progress),
-    ) -> Result<RecoveryResult, SimulationError> {
-        let edited = edit::apply(store, &self.edits)?;
-        let options = options_with_setting_edits(&self.asked, &self.edits);
-        Ok(operations::recover(&edited, &options, false, progress)?)
-    }
-
-    /// Returns the scenario that changes only the version.
-    pub fn with_release(options: &RecoveryOptions, release: String) -> Self {
-        Self {
-            asked: RecoveryOptions {
-                release: Some(release),
-                ..options.clone()
-            },
-            edits: Vec::new(),
-        }
-    }
+/// Simulates the startup in a scenario.
+pub fn recover(
+    scenario: &WhatIf,
+    store: &Store,
+    progress: &mut dyn FnMut(Progress),
+) -> Result<RecoveryResult, SimulationError> {
+    let edited = edit::apply(store, &scenario.edits)?;
+    let options = options_with_setting_edits(&scenario.asked, &scenario.edits);
+    Ok(operations::recover(&edited, &options, false, progress)?)
 }
 
 /// Returns the options with every `Edit::Set` in `edits` applied. These edits change broker
@@ -189,7 +137,7 @@ impl OtherVersions {
         while let Some(release) = remaining.next() {
             let version = outcome.broker.release_option(release);
             let scenario = WhatIf::with_release(&trial_options, version.clone());
-            let mut recovery = scenario.recover(store, progress)?;
+            let mut recovery = recover(&scenario, store, progress)?;
             describe(&mut recovery.outcome);
 
             let fails_early_check = recovery.outcome.end.beside && !outcome.end.beside;

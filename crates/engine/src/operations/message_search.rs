@@ -4,13 +4,15 @@
 //! The search keeps checkpoints instead of rows. To return a row, it scans again from the nearest
 //! checkpoint.
 
-use crate::broker::{BrowseContext, RecoveryOptions};
-use crate::contents::filter::{Filter, RowCategory};
-use crate::contents::rows::{LogScanProgress, MessageRow, RecoveredLogState, ScanPosition};
-use crate::model::Location;
-use crate::store::{ReadError, Store, StorePath};
 use std::borrow::Cow;
 use std::ops::ControlFlow;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::Location;
+use storescope_model::broker::{BrowseContext, RecoveryOptions};
+use storescope_model::contents::filter::{Filter, RowCategory};
+use storescope_model::contents::rows::{
+    LogScanProgress, MessageRow, RecoveredLogState, ScanPosition,
+};
 
 /// A checkpoint is kept after this many rows or after [`CHECKPOINT_BYTES`] bytes, whichever comes
 /// first.
@@ -245,8 +247,8 @@ impl MessageSearch {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::store::partial_file::PartialFile;
     use std::rc::Rc;
+    use storescope_bytes::store::partial_file::PartialFile;
 
     #[test]
     fn resuming_after_a_read_error_counts_no_row_twice() {

@@ -7,20 +7,20 @@ mod salvage;
 pub(crate) use salvage::salvager_for;
 pub use salvage::{copy_layout, export_intact_messages};
 
-use crate::broker::{BadRequest, BrokerModel, RecoveryOptions, RecoveryResult};
-use crate::contents::consumer_offsets::ConsumerOffsets;
-use crate::evidence::Evidence;
-use crate::facts;
 use crate::input::{BrokerList, SUPPORTED, failed_reads, missing, model_for};
-use crate::model::finding::FindingRole;
-use crate::model::result::check_report::CheckReport;
-use crate::model::result::losses::{Loss, LossCount};
-use crate::model::result::outcome::{BrokerUsed, EndKind, SCHEMA, StartupEnd};
-use crate::model::result::plan::LossTotals;
-use crate::model::result::preview::StartupPreview;
-use crate::model::retention::RetentionForecast;
-use crate::model::{Fact, Finding, Outcome, Progress, Severity, ids};
-use crate::store::{ReadError, Store, StorePath};
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::{BadRequest, BrokerModel, RecoveryOptions, RecoveryResult};
+use storescope_model::contents::consumer_offsets::ConsumerOffsets;
+use storescope_model::evidence::Evidence;
+use storescope_model::facts;
+use storescope_model::finding::FindingRole;
+use storescope_model::result::check_report::CheckReport;
+use storescope_model::result::losses::{Loss, LossCount};
+use storescope_model::result::outcome::{BrokerUsed, EndKind, SCHEMA, StartupEnd};
+use storescope_model::result::plan::LossTotals;
+use storescope_model::result::preview::StartupPreview;
+use storescope_model::retention::RetentionForecast;
+use storescope_model::{Fact, Finding, Outcome, Progress, Severity, ids};
 
 /// Simulates the broker's startup on a store. With `with_state`, the outcome also includes the
 /// broker's state after each stage.
@@ -103,7 +103,7 @@ pub fn preview_startup(store: &Store, options: &RecoveryOptions) -> Option<Start
 }
 
 /// Returns an early preview of the startup from file names and sizes; see
-/// [`crate::broker::StartupSimulator::preview_startup_from_listing`]. Returns `None` if the files
+/// [`storescope_model::broker::StartupSimulator::preview_startup_from_listing`]. Returns `None` if the files
 /// are not a store, or if the options include edits.
 pub fn preview_from_listing(input: Store, options: &RecoveryOptions) -> Option<StartupPreview> {
     let opened = SUPPORTED.open(input, options, &mut |_| {}).ok()?;

@@ -1,13 +1,13 @@
 //! Gets data out of a store: exports its messages, and lays out a repaired copy.
 
-use crate::broker::repaired_copy::CopyLayout;
-use crate::broker::salvage::{ExportSelection, ExportSummary, Salvager};
-use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::evidence::Evidence;
 use crate::input;
-use crate::model::Progress;
-use crate::model::result::plan::Plan;
-use crate::store::{ReadError, Store};
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::Progress;
+use storescope_model::broker::repaired_copy::CopyLayout;
+use storescope_model::broker::salvage::{ExportSelection, ExportSummary, Salvager};
+use storescope_model::broker::{RecoveryOptions, RecoveryResult};
+use storescope_model::evidence::Evidence;
+use storescope_model::result::plan::Plan;
 
 /// Passes each selected intact message to `line` as one JSON object, in log order. `started` is the
 /// simulated startup on `store`.

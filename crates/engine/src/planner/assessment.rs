@@ -2,28 +2,28 @@
 //!
 //! An assessment is the list of plans for a store, best first. The plan without repairs holds the
 //! losses and side effects of starting the store as it is, and
-//! the [`crate::Diagnosis`] derives the advice from the list.
+//! the [`storescope_advice::Diagnosis`] derives the advice from the list.
 
 use super::basis::Assessed;
 use super::damage::name_damage;
 use super::plans::PlanSearch;
 use super::trial::{PlanSimulator, list_truncation, without_files};
-use crate::advice::problems;
-use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::evidence::Evidence;
-use crate::facts;
 use crate::input;
 use crate::lab::{OtherVersions, SimulationError, StartupsByVersion};
-use crate::model::effect::Cure;
-use crate::model::result::advice::AdvisedAction;
-use crate::model::result::effects::StartupSideEffects;
-use crate::model::result::losses::{Loss, LossCount};
-use crate::model::result::outcome::Outcome;
-use crate::model::result::plan::{ExpectedPlanResult, ManualPrerequisite, Plan};
-use crate::model::{Fact, Finding, Progress, Severity, history, ids};
 use crate::operations;
-use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
+use storescope_advice::problems;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::{RecoveryOptions, RecoveryResult};
+use storescope_model::effect::Cure;
+use storescope_model::evidence::Evidence;
+use storescope_model::facts;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::effects::StartupSideEffects;
+use storescope_model::result::losses::{Loss, LossCount};
+use storescope_model::result::outcome::Outcome;
+use storescope_model::result::plan::{ExpectedPlanResult, ManualPrerequisite, Plan};
+use storescope_model::{Fact, Finding, Progress, Severity, history, ids};
 
 /// Options that select how thoroughly a store is assessed. By default, all of the log is read.
 #[derive(Clone, Copy, Debug)]

@@ -1,23 +1,23 @@
 //! Records the premises of an assessment, and decides which of the unsettled ones could change its
 //! action.
 
-use crate::advice::action_for;
-use crate::broker::advisor::BrokerPremises;
-use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::facts;
 use crate::input;
-use crate::model::effect::{Cure, When};
-use crate::model::harm::Harm;
-use crate::model::ids::{node_roles, totals};
-use crate::model::result::advice::AdvisedAction;
-use crate::model::result::basis::{Basis, Premise, PremiseState, ROLE_OUTDATED};
-use crate::model::result::claim::{ClaimState, ClaimSubject};
-use crate::model::result::losses::LossCount;
-use crate::model::result::outcome::{AlternativeReleases, ComparedVerdictField, EndKind};
-use crate::model::result::plan::{ONLY_WITHOUT_REPLICAS, Plan};
-use crate::model::result::premises;
-use crate::model::{Fact, Outcome, ids};
-use crate::store::{Store, StorePath};
+use storescope_advice::action_for;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::broker::advisor::BrokerPremises;
+use storescope_model::broker::{RecoveryOptions, RecoveryResult};
+use storescope_model::effect::{Cure, When};
+use storescope_model::facts;
+use storescope_model::harm::Harm;
+use storescope_model::ids::{node_roles, totals};
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::basis::{Basis, Premise, PremiseState, ROLE_OUTDATED};
+use storescope_model::result::claim::{ClaimState, ClaimSubject};
+use storescope_model::result::losses::LossCount;
+use storescope_model::result::outcome::{AlternativeReleases, ComparedVerdictField, EndKind};
+use storescope_model::result::plan::{ONLY_WITHOUT_REPLICAS, Plan};
+use storescope_model::result::premises;
+use storescope_model::{Fact, Outcome, ids};
 
 /// What the basis of an assessment is derived from.
 pub(super) struct Assessed<'a> {

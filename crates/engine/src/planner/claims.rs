@@ -1,19 +1,20 @@
 //! Judges the claims by the findings, and checks those that are the same for every broker.
 
 use super::basis::Assessed;
-use crate::advice::problems;
-use crate::broker::RecoveryOptions;
-use crate::broker::advisor::StartupImpact;
 use crate::cluster::{self, Node};
-use crate::contents::replicas::{ComparedLog, ReplicaComparison, ReplicaFix};
-use crate::facts;
-use crate::model::effect::Cure;
-use crate::model::finding::FindingRole;
-use crate::model::result::basis::Basis;
-use crate::model::result::claim::{Claim, ClaimSubject, contradiction};
-use crate::model::result::outcome::EndKind;
-use crate::model::{Fact, Finding, Outcome, Progress, Severity, ids};
 use std::iter::once;
+use storescope_advice::problems;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::broker::advisor::StartupImpact;
+use storescope_model::contents::replicas::{ComparedLog, ReplicaComparison, ReplicaFix};
+use storescope_model::effect::Cure;
+use storescope_model::facts;
+use storescope_model::finding::FindingRole;
+use storescope_model::result::basis::Basis;
+use storescope_model::result::claim::{Claim, ClaimSubject, contradiction};
+use storescope_model::result::finding_scope::partition_of;
+use storescope_model::result::outcome::EndKind;
+use storescope_model::{Fact, Finding, Outcome, Progress, Severity, ids};
 
 /// The index of the assessed node in a comparison.
 const THIS_NODE: usize = 0;
@@ -41,7 +42,7 @@ pub(super) fn judged_claims(outcome: &Outcome, impact: &StartupImpact) -> Vec<Cl
 /// Returns true if a finding is about committed offsets in a log whose intact messages the startup
 /// truncates. The losses account for those.
 fn is_explained_by_truncation(outcome: &Outcome, finding: &Finding) -> bool {
-    let truncated = match problems::partition_of(outcome, finding) {
+    let truncated = match partition_of(outcome, finding) {
         Some(folder) => {
             let log = outcome
                 .partitions
@@ -179,7 +180,7 @@ fn difference_finding(comparison: &ReplicaComparison) -> Option<Finding> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::result::claim::ClaimState::{Broken, Holds, Unchecked};
+    use storescope_model::result::claim::ClaimState::{Broken, Holds, Unchecked};
 
     #[test]
     fn a_second_startup_holds_only_if_it_was_simulated_and_completes() {

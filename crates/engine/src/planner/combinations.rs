@@ -1,7 +1,7 @@
 //! Chooses the combinations of optional repairs that the search for plans simulates.
 
-use crate::model::result::plan::Repair;
 use std::collections::VecDeque;
+use storescope_model::result::plan::Repair;
 
 /// The maximum number of repair combinations to simulate. Six repairs have 63 combinations, but
 /// small ones are tried first, and two or three repairs suffice wherever any repair helps.

@@ -1,16 +1,16 @@
 //! Says what happened to the bytes of a damaged record.
 
-use crate::advice::Problem;
-use crate::broker::RecoveryOptions;
-use crate::broker::salvage::Salvager;
-use crate::decode::num::u64_of;
 use crate::input;
-use crate::model::result::damage::{DamageKind, MAX_BYTES_FOR_BIT};
-use crate::model::{Location, Outcome};
-use crate::store::find::{end_of_data, is_zeros};
-use crate::store::{ReadAt, ReadError, Store, StorePath, read_at_most};
 use std::cmp::Reverse;
 use std::ops::Range;
+use storescope_advice::Problem;
+use storescope_bytes::decode::num::u64_of;
+use storescope_bytes::store::find::{end_of_data, is_zeros};
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath, read_at_most};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::broker::salvage::Salvager;
+use storescope_model::result::damage::{DamageKind, MAX_BYTES_FOR_BIT};
+use storescope_model::{Location, Outcome};
 
 /// A disk loses whole sectors, so a shorter run of zeros is more likely part of a message.
 const SECTOR: u64 = 512;

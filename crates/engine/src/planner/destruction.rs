@@ -1,10 +1,10 @@
 //! Gathers the rules that say which losses of a startup are final.
 
-use crate::broker::{BrokerModel, RecoveryOptions, RecoveryResult};
-use crate::decode::num::long_of;
 use crate::input;
-use crate::model::result::destruction::{Deletion, Destruction, DestructionRules};
-use crate::store::{ReadError, Store};
+use storescope_bytes::decode::num::long_of;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::broker::{BrokerModel, RecoveryOptions, RecoveryResult};
+use storescope_model::result::destruction::{Deletion, Destruction, DestructionRules};
 
 /// Misplaced messages are counted in this many bytes, so that `guard` decides before its timeout.
 const MAX_COUNTED_BYTES: u64 = 2 << 30;

@@ -5,7 +5,7 @@
 use super::growing_plan::GrowingPlan;
 use super::plans::PlanSearch;
 use crate::lab::SimulationError;
-use crate::model::result::plan::{Plan, Repair};
+use storescope_model::result::plan::{Plan, Repair};
 
 /// The repairs that finish one simulated plan.
 #[derive(Clone)]

@@ -2,9 +2,9 @@
 //! ranking, and is the remedy of no problem, so that it is never advised.
 
 use super::plans::PlanSearch;
-use crate::broker::advisor::SpaceRelease;
 use crate::lab::SimulationError;
-use crate::model::result::plan::Plan;
+use storescope_model::broker::advisor::SpaceRelease;
+use storescope_model::result::plan::Plan;
 
 impl PlanSearch<'_> {
     /// Returns the plan for `release`. Its losses are those among the remaining messages.

@@ -1,7 +1,7 @@
 //! Collects the repairs that one simulated startup after another asks for.
 
-use crate::model::edit::Edit;
-use crate::model::result::plan::Repair;
+use storescope_model::edit::Edit;
+use storescope_model::result::plan::Repair;
 
 /// Ends a search that keeps asking for new edits of files that it has already repaired. The number
 /// of files is not limited.

@@ -2,11 +2,11 @@
 //! replica. That node has the only copy, whatever its settings say.
 
 use super::plans::PlanSearch;
-use crate::broker::RecoveryOptions;
-use crate::facts;
 use crate::lab::SimulationError;
-use crate::model::result::plan::{ONLY_WITHOUT_REPLICAS, Plan};
-use crate::model::{Finding, Severity};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::facts;
+use storescope_model::result::plan::{ONLY_WITHOUT_REPLICAS, Plan};
+use storescope_model::{Finding, Severity};
 
 impl PlanSearch<'_> {
     /// Puts the best plan of the only copy after the advised restore, if it saves more messages

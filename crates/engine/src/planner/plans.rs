@@ -10,23 +10,23 @@ use super::growing_plan::GrowingPlan;
 use super::ranking::{dominates, has_no_avoidable_harm, is_displaced_by, is_worth_offering};
 use super::safeguard::Safeguard;
 use super::trial::{PlanSimulator, SimulatedPlan, permanently_lost, without_files};
-use crate::broker::{BrokerModel, RecoveryOptions, RecoveryResult};
 use crate::cluster;
-use crate::facts;
 use crate::input;
 use crate::lab::{SimulationError, StartupsByVersion};
-use crate::model::edit::Edit;
-use crate::model::result::advice::AdvisedAction;
-use crate::model::result::losses::{Loss, LossCount};
-use crate::model::result::plan::{ExpectedPlanResult, FROM_BACKUP, MUST_LEAD, Plan, Repair};
-use crate::model::result::problem::Problem;
-use crate::model::{Finding, Severity, ids};
 use crate::operations;
-use crate::store::find::end_of_data;
-use crate::store::{ReadError, Store, StorePath};
 use std::collections::BTreeSet;
 use std::iter::once;
 use std::rc::Rc;
+use storescope_bytes::store::find::end_of_data;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::{BrokerModel, RecoveryOptions, RecoveryResult};
+use storescope_model::edit::Edit;
+use storescope_model::facts;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::losses::{Loss, LossCount};
+use storescope_model::result::plan::{ExpectedPlanResult, FROM_BACKUP, MUST_LEAD, Plan, Repair};
+use storescope_model::result::problem::Problem;
+use storescope_model::{Finding, Severity, ids};
 
 /// Returns the single repairs that a user can combine by hand.
 pub fn available_repairs(

@@ -1,9 +1,9 @@
 //! Orders plans by the harm that they do to applications. It drops unsafe plans, and those that
 //! another plan matches or beats in every respect.
 
-use crate::model::harm::Harm;
-use crate::model::ids;
-use crate::model::result::plan::{ExpectedPlanResult, Plan, STARTS_ONCE};
+use storescope_model::harm::Harm;
+use storescope_model::ids;
+use storescope_model::result::plan::{ExpectedPlanResult, Plan, STARTS_ONCE};
 
 /// Returns the sort key of a plan: its amounts of harm, the most serious kind first. Less is better
 /// in every position.
@@ -109,11 +109,11 @@ pub(super) fn rank_plans(unrepaired: Plan, mut repairs: Vec<Plan>) -> Vec<Plan> 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::result::effects::StartupSideEffects;
-    use crate::model::result::losses::LossCount;
-    use crate::model::result::outcome::EndKind;
-    use crate::model::result::plan::Repair;
     use crate::planner::trial::CrashAfterStartupCost;
+    use storescope_model::result::effects::StartupSideEffects;
+    use storescope_model::result::losses::LossCount;
+    use storescope_model::result::outcome::EndKind;
+    use storescope_model::result::plan::Repair;
 
     fn plan(id: &str, cut: u64, effects: StartupSideEffects) -> Plan {
         Plan {

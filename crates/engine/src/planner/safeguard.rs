@@ -4,15 +4,15 @@
 //! A simulation cannot enforce that, because it misses nothing that the broker would not have read.
 //! The rule therefore looks at the steps themselves.
 
-use crate::broker::{BrokerModel, Expendable, MessageTally, RecoveryOptions};
-use crate::facts;
-use crate::model::edit::Edit;
-use crate::model::result::plan::Repair;
-use crate::model::{Finding, Location, Severity, ids};
-use crate::store::find::end_of_data;
-use crate::store::{ReadAt, ReadError, Store, StorePath};
 use std::collections::BTreeSet;
 use std::rc::Rc;
+use storescope_bytes::store::find::end_of_data;
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_model::broker::{BrokerModel, Expendable, MessageTally, RecoveryOptions};
+use storescope_model::edit::Edit;
+use storescope_model::facts;
+use storescope_model::result::plan::Repair;
+use storescope_model::{Finding, Location, Severity, ids};
 
 /// Judges the repairs that are proposed for one store.
 pub(super) struct Safeguard<'s> {
@@ -84,7 +84,7 @@ impl Safeguard<'_> {
             files.any(|(path, _)| self.broker.is_expendable(path, repair) != Expendable::No)
         };
         self.store.is_dir(target)
-            && !crate::store::disk::entries_with_hidden_content(self.store, target)
+            && !storescope_bytes::store::disk::entries_with_hidden_content(self.store, target)
                 .iter()
                 .all(leads_to_own_files)
     }

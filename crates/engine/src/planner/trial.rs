@@ -6,25 +6,25 @@ use super::destruction::destruction_rules;
 use super::finishing::Finishing;
 use super::ranking::has_no_avoidable_harm;
 use super::safeguard::Safeguard;
-use crate::advice::problems::{LossTally, StartupProblems};
-use crate::broker::advisor::{SimulatedStartup, StartupImpact};
-use crate::broker::{BrokerModel, RecoveryOptions, RecoveryResult};
 use crate::lab::{SimulationError, options_with_setting_edits};
-use crate::model::edit::{self, Edit};
-use crate::model::replay::trace::{LogLevel, LogLine};
-use crate::model::result::destruction::{Deletion, DestructionRules};
-use crate::model::result::losses::{Loss, LossCount};
-use crate::model::result::missed::{CommittedOffsets, LostOffsets};
-use crate::model::result::outcome::{EndKind, Outcome, StageName};
-use crate::model::result::plan::{
+use crate::operations;
+use std::borrow::Cow;
+use std::collections::BTreeSet;
+use storescope_advice::problems::{LossTally, StartupProblems};
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::advisor::{SimulatedStartup, StartupImpact};
+use storescope_model::broker::{BrokerModel, RecoveryOptions, RecoveryResult};
+use storescope_model::edit::{self, Edit};
+use storescope_model::replay::trace::{LogLevel, LogLine};
+use storescope_model::result::destruction::{Deletion, DestructionRules};
+use storescope_model::result::losses::{Loss, LossCount};
+use storescope_model::result::missed::{CommittedOffsets, LostOffsets};
+use storescope_model::result::outcome::{EndKind, Outcome, StageName};
+use storescope_model::result::plan::{
     ExpectedPlanResult, ManualPrerequisite, NEEDS_CONTROLLERS, NEVER_READY, Plan, Repair,
     STARTS_ONCE,
 };
-use crate::model::{Finding, Progress, history, ids};
-use crate::operations;
-use crate::store::{ReadError, Store, StorePath};
-use std::borrow::Cow;
-use std::collections::BTreeSet;
+use storescope_model::{Finding, Progress, history, ids};
 
 /// The value of [`Plan::lacks`] if something outside the logs, such as a setting, stops every
 /// startup.

@@ -4,19 +4,19 @@ use super::assessment::{AssessmentScope, prepare_simulator};
 use super::damage::name_damage;
 use super::destruction::destruction_rules;
 use super::trial::list_truncation;
-use crate::advice::problems;
-use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::evidence::Evidence;
 use crate::input;
 use crate::lab::SimulationError;
-use crate::model::harm::Harm;
-use crate::model::result::destruction::Fingerprints;
-use crate::model::result::losses::Loss;
-use crate::model::result::partition::PartitionFate;
-use crate::model::result::plan::Plan;
-use crate::model::{Finding, Progress};
 use crate::operations;
-use crate::store::{ReadError, Store};
+use storescope_advice::problems;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::broker::{RecoveryOptions, RecoveryResult};
+use storescope_model::evidence::Evidence;
+use storescope_model::harm::Harm;
+use storescope_model::result::destruction::Fingerprints;
+use storescope_model::result::losses::Loss;
+use storescope_model::result::partition::PartitionFate;
+use storescope_model::result::plan::Plan;
+use storescope_model::{Finding, Progress};
 
 /// Returns the plan to start the store as it is, which has the problems, and the fingerprints of
 /// the data that it destroys or puts out of reach.

@@ -7,12 +7,12 @@
 use super::plans::{PlanSearch, collect_if_damaged};
 use super::ranking::{dominates, is_worth_offering, rank_plans};
 use super::trial::PlanSimulator;
-use crate::broker::RecoveryOptions;
-use crate::facts;
 use crate::lab::{SimulationError, StartupsByVersion};
-use crate::model::result::plan::Plan;
-use crate::model::{Finding, Severity, ids};
-use crate::store::Store;
+use storescope_bytes::store::Store;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::facts;
+use storescope_model::result::plan::Plan;
+use storescope_model::{Finding, Severity, ids};
 
 /// How often a plan is extended by the repairs that its result still needs.
 const MAX_EXTENSIONS: usize = 4;
@@ -149,8 +149,8 @@ impl PlanSearch<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::result::losses::LossCount;
-    use crate::model::result::plan::Repair;
+    use storescope_model::result::losses::LossCount;
+    use storescope_model::result::plan::Repair;
 
     /// Returns the losses of each listed plan, and whether it has the warning.
     fn ranked(verified: &str) -> Vec<(u64, bool)> {

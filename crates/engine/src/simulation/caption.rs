@@ -1,19 +1,19 @@
 //! Chooses the sentences of a figure, and takes their numbers from the simulated recovery.
 
 use super::staging::{Stage, second_of};
-use crate::contents::consumer_offsets::GroupProgress;
-use crate::course::control::{Control, clock};
-use crate::course::essay::Topic;
-use crate::course::figure::{DeliveryEnd, Frame, Look, Phrase, Stream};
-use crate::course::scene::Scene;
-use crate::facts;
-use crate::language::keys;
-use crate::model::ids::RuleRole;
-use crate::model::result::partition::PartitionFate;
-use crate::model::{Facts, Outcome};
-use crate::view_model::layout::story::ScanLimit;
 use std::collections::BTreeSet;
 use std::ops::Range;
+use storescope_language::keys;
+use storescope_model::contents::consumer_offsets::GroupProgress;
+use storescope_model::facts;
+use storescope_model::ids::RuleRole;
+use storescope_model::result::partition::PartitionFate;
+use storescope_model::{Facts, Outcome};
+use storescope_view::course::control::{Control, clock};
+use storescope_view::course::essay::Topic;
+use storescope_view::course::figure::{DeliveryEnd, Frame, Look, Phrase, Stream};
+use storescope_view::course::scene::Scene;
+use storescope_view::layout::story::ScanLimit;
 
 /// The end of a figure's recovery.
 pub(super) struct Ending<'r> {

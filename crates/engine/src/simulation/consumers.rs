@@ -1,13 +1,13 @@
 //! Works out what the consumers of a figure receive.
 
 use super::staging::Stage;
-use crate::broker::{BrowseContext, RecoveryResult};
-use crate::contents::rows::{PullRequest, PullResponse, RecoveredLogState};
-use crate::course::figure::{Delivery, DeliveryEnd, Message, Stream};
-use crate::model::replay::trace::StoreSnapshotPoint;
-use crate::store::{ReadError, Store};
 use std::collections::BTreeSet;
 use std::ops::Range;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::broker::{BrowseContext, RecoveryResult};
+use storescope_model::contents::rows::{PullRequest, PullResponse, RecoveredLogState};
+use storescope_model::replay::trace::StoreSnapshotPoint;
+use storescope_view::course::figure::{Delivery, DeliveryEnd, Message, Stream};
 
 /// The files from which a RocketMQ broker answers pulls.
 pub(super) struct Queues<'q> {

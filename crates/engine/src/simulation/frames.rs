@@ -2,23 +2,23 @@
 
 use super::caption;
 use super::staging::{Record, Stage, second_of};
-use crate::contents::consumer_offsets::GroupProgress;
-use crate::course::control::clock;
-use crate::course::essay::{Row, Topic};
-use crate::course::figure::{Frame, Look, Message, Phrase, Stream};
-use crate::course::scene::Scene;
-use crate::decode::num::{long_len, long_of};
-use crate::facts;
-use crate::language::keys;
-use crate::model::ids::RuleRole;
-use crate::model::replay::map::{Lane, LaneKind, StoreStateAtStep};
-use crate::model::replay::rule::{Phase, StepKind};
-use crate::model::replay::trace::LaneMove;
-use crate::model::{Change, Fact, Outcome, Step};
-use crate::store::StorePath;
-use crate::view_model::layout::log_bars::process_offset;
 use std::collections::BTreeSet;
 use std::ops::Range;
+use storescope_bytes::decode::num::{long_len, long_of};
+use storescope_bytes::store::StorePath;
+use storescope_language::keys;
+use storescope_model::contents::consumer_offsets::GroupProgress;
+use storescope_model::facts;
+use storescope_model::ids::RuleRole;
+use storescope_model::replay::map::{Lane, LaneKind, StoreStateAtStep};
+use storescope_model::replay::rule::{Phase, StepKind};
+use storescope_model::replay::trace::LaneMove;
+use storescope_model::{Change, Fact, Outcome, Step};
+use storescope_view::course::control::clock;
+use storescope_view::course::essay::{Row, Topic};
+use storescope_view::course::figure::{Frame, Look, Message, Phrase, Stream};
+use storescope_view::course::scene::Scene;
+use storescope_view::layout::log_bars::process_offset;
 
 /// Returns the frames that the figure's topics ask for, and the state after the last step.
 pub(super) fn replay(scene: &Scene, stage: &Stage, outcome: &Outcome) -> (Vec<Frame>, Frame) {

@@ -18,13 +18,13 @@ mod running;
 mod staging;
 mod workload;
 
-use crate::course::essay::Topic;
-use crate::course::figure::{Answers, Figure, Frame};
-use crate::course::scene::Scene;
 use crate::lab::SimulationError;
-use crate::model::result::losses::Loss;
 use staging::Stage;
 use std::collections::BTreeSet;
+use storescope_model::result::losses::Loss;
+use storescope_view::course::essay::Topic;
+use storescope_view::course::figure::{Answers, Figure, Frame};
+use storescope_view::course::scene::Scene;
 
 /// Builds the store of a figure, and follows it through to the consumers.
 pub fn simulate_figure(scene: &Scene) -> Result<Figure, SimulationError> {

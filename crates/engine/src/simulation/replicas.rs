@@ -5,17 +5,17 @@ use super::caption::unless_zero;
 use super::consumers;
 use super::staging::Stage;
 use crate::cluster::{self, Node};
-use crate::contents::replicas::ComparedLog;
-use crate::course::control::{Control, ON_NODES};
-use crate::course::figure::{Frame, Look, Phrase, Stream};
-use crate::course::scene::Scene;
-use crate::decode::num::{long_len, usize_of};
-use crate::facts;
 use crate::lab::SimulationError;
-use crate::language::keys;
-use crate::store::{ReadError, StorePath};
 use std::ops::Range;
 use std::rc::Rc;
+use storescope_bytes::decode::num::{long_len, usize_of};
+use storescope_bytes::store::{ReadError, StorePath};
+use storescope_language::keys;
+use storescope_model::contents::replicas::ComparedLog;
+use storescope_model::facts;
+use storescope_view::course::control::{Control, ON_NODES};
+use storescope_view::course::figure::{Frame, Look, Phrase, Stream};
+use storescope_view::course::scene::Scene;
 
 fn compare(scene: &Scene) -> Result<ComparedLog, SimulationError> {
     let mut nodes = Vec::new();

@@ -2,23 +2,23 @@
 
 use super::workload;
 use crate::analysis::Analysis;
-use crate::broker::{BrokerModel, BrowseContext, RecoveryOptions};
-use crate::contents::filter::Filter;
-use crate::contents::rows::{MessageRow, RecoveredLogState, RowContent, ScanPosition};
-use crate::course::control::{Control, LETTERS, NEVER_INDEXED, SECONDS_PER_MESSAGE};
-use crate::course::essay::Essay;
-use crate::course::figure::{LogFile, Message, MessageBytes, Stream};
-use crate::course::scene::Scene;
-use crate::decode::Value;
-use crate::decode::num::{long_len, pos_of, u64_of, usize_of};
 use crate::input;
 use crate::lab::{SimulationError, faults};
-use crate::model::Location;
-use crate::model::edit;
-use crate::model::lab_action::{SimulatedWriteOrFault as Action, SurvivingPages};
-use crate::store::{ReadError, Store, StorePath};
 use std::ops::Range;
 use std::rc::Rc;
+use storescope_bytes::decode::Value;
+use storescope_bytes::decode::num::{long_len, pos_of, u64_of, usize_of};
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::Location;
+use storescope_model::broker::{BrokerModel, BrowseContext, RecoveryOptions};
+use storescope_model::contents::filter::Filter;
+use storescope_model::contents::rows::{MessageRow, RecoveredLogState, RowContent, ScanPosition};
+use storescope_model::edit;
+use storescope_model::lab_action::{SimulatedWriteOrFault as Action, SurvivingPages};
+use storescope_view::course::control::{Control, LETTERS, NEVER_INDEXED, SECONDS_PER_MESSAGE};
+use storescope_view::course::essay::Essay;
+use storescope_view::course::figure::{LogFile, Message, MessageBytes, Stream};
+use storescope_view::course::scene::Scene;
 
 /// This bit turns the digit 1 into a 9.
 const FLIPPED_BIT: u8 = 3;

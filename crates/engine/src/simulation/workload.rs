@@ -1,16 +1,18 @@
 //! The settings of a figure's broker, and the messages that the shop sends to it.
 
-use crate::broker::RecoveryOptions;
-use crate::course::control::{BATCHES, Control, SECONDS_PER_MESSAGE};
-use crate::course::essay::{Essay, Row, Topic};
-use crate::course::figure::Stream;
-use crate::course::scene::Scene;
-use crate::decode::num::usize_of;
 use crate::input;
-use crate::model::edit::Edit;
-use crate::model::lab_action::{SimulatedMessageSpec, SimulatedWriteOrFault as Action, WriteStage};
-use crate::store::{Store, StorePath};
 use std::ops::Range;
+use storescope_bytes::decode::num::usize_of;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::edit::Edit;
+use storescope_model::lab_action::{
+    SimulatedMessageSpec, SimulatedWriteOrFault as Action, WriteStage,
+};
+use storescope_view::course::control::{BATCHES, Control, SECONDS_PER_MESSAGE};
+use storescope_view::course::essay::{Essay, Row, Topic};
+use storescope_view::course::figure::Stream;
+use storescope_view::course::scene::Scene;
 
 /// A RocketMQ message takes 150 bytes, so these files hold two messages, or all.
 pub(super) const SMALL_FILE_BYTES: u64 = 400;

@@ -2,15 +2,15 @@
 //! look-ups.
 
 use super::error::WorkerError;
-use crate::broker::{BrowseContext, RecoveryOptions};
-use crate::contents::filter::Filter;
-use crate::contents::rows::RecoveredLogState;
 use crate::input;
-use crate::model::{Location, Outcome};
 use crate::operations::message_search::MessageSearch;
-use crate::protocol::{Answer, Question, SearchProgress};
-use crate::store::find::{self, SearchResult};
-use crate::store::{ReadError, Store};
+use storescope_bytes::store::find::{self, SearchResult};
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::broker::{BrowseContext, RecoveryOptions};
+use storescope_model::contents::filter::Filter;
+use storescope_model::contents::rows::RecoveredLogState;
+use storescope_model::{Location, Outcome};
+use storescope_view::protocol::{Answer, Question, SearchProgress};
 
 /// The state of the browsing queries. It keeps the current message search, so that the next query
 /// can resume it.

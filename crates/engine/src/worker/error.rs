@@ -1,9 +1,9 @@
 //! The reasons why a request fails. The page receives only their messages.
 
-use crate::broker::BadRequest;
 use crate::lab::SimulationError;
-use crate::store::ReadError;
 use std::io;
+use storescope_bytes::store::ReadError;
+use storescope_model::broker::BadRequest;
 
 /// The reason why a request or a question has no answer.
 #[derive(Debug, thiserror::Error)]

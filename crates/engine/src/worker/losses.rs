@@ -1,16 +1,16 @@
 //! Lists and exports the lost messages, as it is or after the advised repair.
 
 use super::error::WorkerError;
-use crate::contents::loss_table::{LossFilter, LossTable, LostRows, LostTopic};
-use crate::language::Language;
-use crate::model::Progress;
-use crate::model::result::losses::Loss;
-use crate::report::loss_export::ExportFormat;
-use crate::store::ReadError;
-use crate::view_model::summary::edited_notice_from_findings;
 use crate::{Analysis, operations};
 use std::io::Write;
 use std::ops::Range;
+use storescope_bytes::store::ReadError;
+use storescope_language::Language;
+use storescope_model::Progress;
+use storescope_model::contents::loss_table::{LossFilter, LossTable, LostRows, LostTopic};
+use storescope_model::result::losses::Loss;
+use storescope_view::report::loss_export::ExportFormat;
+use storescope_view::summary::edited_notice_from_findings;
 
 /// The number of topics in the menu above the table of lost messages.
 const MAX_TOPICS: usize = 50;

@@ -21,32 +21,33 @@ mod verify;
 
 use crate::analysis::nodes_in_input::{compare_nodes_in, compare_nodes_quickly_in};
 use crate::analysis::summary_files::summary_files;
-use crate::broker::RecoveryOptions;
-use crate::course::simulation::simulate_figure;
 use crate::input::OpenedStore;
+use crate::simulation::simulate_figure;
+use storescope_model::broker::RecoveryOptions;
 
 use crate::cluster::nodes;
-use crate::contents::consumer_offsets::ConsumerOffsets;
-use crate::contents::loss_map::LossMap;
-use crate::course::essay::Section;
-use crate::course::figure::Figure;
-use crate::course::scene::Scene;
-use crate::decode::num::u64_of;
 use crate::lab::faults;
-use crate::model::edit;
-use crate::model::result::losses::LossCount;
-use crate::model::{Finding, Outcome, Progress, Severity, ids};
 use crate::planner::assessment::AssessmentScope;
-use crate::protocol::{
+use crate::{Analysis, input, operations};
+use storescope_bytes::decode::num::u64_of;
+use storescope_bytes::store::Store;
+use storescope_model::contents::consumer_offsets::ConsumerOffsets;
+use storescope_model::contents::loss_map::LossMap;
+use storescope_model::edit;
+use storescope_model::facts;
+use storescope_model::result::losses::LossCount;
+use storescope_model::{Finding, Outcome, Progress, Severity, ids};
+use storescope_view::course::essay::Section;
+use storescope_view::course::figure::Figure;
+use storescope_view::course::scene::Scene;
+use storescope_view::protocol::{
     Answer, BUILD, CapsuleSummary, OutcomeChunk, Question, Request, Response, StoreSummary,
     TrailingZeroOffsets,
 };
-use crate::report::cluster_report;
-use crate::store::Store;
-use crate::view_model::results::overview::Overview;
-use crate::view_model::results::plans;
-use crate::view_model::text;
-use crate::{Analysis, facts, input, operations};
+use storescope_view::report::cluster_report;
+use storescope_view::results::overview::Overview;
+use storescope_view::results::plans;
+use storescope_view::text;
 
 use error::WorkerError;
 use session::StoreSession;
@@ -80,7 +81,7 @@ pub trait WorkerHost: 'static {
 /// keeps the decoders of all other responses out of the worker.
 #[derive(serde::Deserialize)]
 enum ForwardedResponse {
-    Part(crate::protocol::OutcomeChunk),
+    Part(storescope_view::protocol::OutcomeChunk),
 }
 
 /// Handles the page's requests for one store.

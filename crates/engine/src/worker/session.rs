@@ -4,37 +4,39 @@ use super::browse::BrowseState;
 use super::error::WorkerError;
 use super::losses::{LossList, count_user_losses};
 use super::verify::TrailingZerosCheckProgress;
-use crate::broker::salvage::{ExportSelection, ExportSummary};
-use crate::broker::{BrokerModel, RecoveryOptions, RecoveryResult};
-use crate::contents::InspectedBytes;
-use crate::contents::loss_table::LossTable;
-use crate::decode::num::usize_of;
-use crate::lab::{OutcomeSummary, WhatIf};
-use crate::language::{Language, Sentence};
-use crate::model::edit::{self, Edit};
-use crate::model::lab_action::PowerLossRisk;
-use crate::model::replay::sub_steps::SubStepRange;
-use crate::model::replay::trace::StoreSnapshotPoint;
-use crate::model::result::losses::LossCount;
-use crate::model::result::outcome::StageName;
-use crate::model::result::plan::{ExpectedPlanResult, Plan};
-use crate::model::{Location, Outcome, Progress};
+use crate::analysis::compare_scenario;
+use crate::lab;
 use crate::planner;
 use crate::planner::assessment::AssessmentScope;
-use crate::protocol::{Answer, Question};
-use crate::report::script::{self, Script};
-use crate::report::{self, Figure, ReportOptions};
-use crate::server_log::compare_server_log;
-use crate::store::as_tar::write_tar;
-use crate::store::cache::Cache;
-use crate::store::{ReadError, Store};
-use crate::view_model::browse::file_rows;
-use crate::view_model::{summary, text};
 use crate::{Analysis, input, operations};
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use std::io::Write;
 use std::rc::Rc;
+use storescope_bytes::decode::num::usize_of;
+use storescope_bytes::store::as_tar::write_tar;
+use storescope_bytes::store::cache::Cache;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_language::{Language, Sentence};
+use storescope_model::broker::salvage::{ExportSelection, ExportSummary};
+use storescope_model::broker::{BrokerModel, RecoveryOptions, RecoveryResult};
+use storescope_model::contents::InspectedBytes;
+use storescope_model::contents::loss_table::LossTable;
+use storescope_model::edit::{self, Edit};
+use storescope_model::lab_action::PowerLossRisk;
+use storescope_model::replay::sub_steps::SubStepRange;
+use storescope_model::replay::trace::StoreSnapshotPoint;
+use storescope_model::result::losses::LossCount;
+use storescope_model::result::outcome::StageName;
+use storescope_model::result::plan::{ExpectedPlanResult, Plan};
+use storescope_model::server_log::compare_server_log;
+use storescope_model::what_if::{OutcomeSummary, WhatIf};
+use storescope_model::{Location, Outcome, Progress};
+use storescope_view::browse::file_rows;
+use storescope_view::protocol::{Answer, Question};
+use storescope_view::report::script::{self, Script};
+use storescope_view::report::{self, Figure, ReportOptions};
+use storescope_view::{summary, text};
 
 /// The open store, with its recovery and the results that are cached for it.
 pub struct StoreSession {
@@ -456,8 +458,7 @@ impl StoreSession {
     ) -> Result<Answer, WorkerError> {
         what_if.asked = self.scenario_options(&what_if.asked);
         let outcome = self.outcome()?;
-        let summary = what_if
-            .recover(self.analysis.store(), progress)
+        let summary = lab::recover(&what_if, self.analysis.store(), progress)
             .map(|recovery| Box::new(OutcomeSummary::compared_with(outcome, &recovery.outcome)));
         Ok(Answer::WhatIf(summary.map_err(|error| error.to_string())))
     }
@@ -474,7 +475,7 @@ impl StoreSession {
         } else {
             self.analysis.store()
         };
-        let comparison = what_if.compare(store, outcome, progress).map(Box::new);
+        let comparison = compare_scenario(&what_if, store, outcome, progress).map(Box::new);
         Ok(Answer::Beside(
             comparison.map_err(|error| error.to_string()),
         ))

@@ -4,7 +4,7 @@
 
 use super::error::WorkerError;
 use super::{RequestHandler, WorkerHost};
-use crate::protocol::{Response, TrailingZeroOffsets};
+use storescope_view::protocol::{Response, TrailingZeroOffsets};
 
 /// The smallest store for which preallocated space is assumed to be zeros at first and verified
 /// later. A smaller store is read completely without a noticeable delay.

@@ -1,12 +1,12 @@
 //! Sums up the checks of Kafka's files as claims.
 
 use super::segments::SegmentChecks;
-use crate::broker::advisor::SimulatedStartup;
-use crate::contents::consumer_offsets::ConsumerOffsets;
-use crate::kafka::analysis::consumer::LoadedBroker;
-use crate::kafka::format::layout;
-use crate::model::result::claim::{Checked, Claim, ClaimSubject};
-use crate::store::StorePath;
+use crate::analysis::consumer::LoadedBroker;
+use crate::format::layout;
+use storescope_bytes::store::StorePath;
+use storescope_model::broker::advisor::SimulatedStartup;
+use storescope_model::contents::consumer_offsets::ConsumerOffsets;
+use storescope_model::result::claim::{Checked, Claim, ClaimSubject};
 
 /// Returns what the checks of a startup have compared.
 pub(super) fn claims(

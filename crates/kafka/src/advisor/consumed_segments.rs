@@ -4,23 +4,23 @@
 //! those of `kafka-delete-records`: a higher log start offset, and no segment before it.
 
 use super::premises::space_for_startup;
-use crate::broker::advisor::SpaceRelease;
-use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::facts;
-use crate::kafka::analysis::consumer::{LoadedBroker, ServedPartition};
-use crate::kafka::format::checkpoint;
-use crate::kafka::format::layout::{self, DirSuffix};
-use crate::kafka::history::modified_ms;
-use crate::kafka::open::directories::read_offset_checkpoint;
-use crate::kafka::{consumer_offsets, ids, topics};
-use crate::model::edit::Edit;
-use crate::model::finding_collector::FindingCollector;
-use crate::model::result::claim::contradiction;
-use crate::model::result::effects::ReplicationRole;
-use crate::model::result::plan::Repair;
-use crate::model::{Finding, Severity};
-use crate::store::{ReadError, Store, StorePath};
+use crate::analysis::consumer::{LoadedBroker, ServedPartition};
+use crate::format::checkpoint;
+use crate::format::layout::{self, DirSuffix};
+use crate::history::modified_ms;
+use crate::open::directories::read_offset_checkpoint;
+use crate::{consumer_offsets, ids, topics};
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::advisor::SpaceRelease;
+use storescope_model::broker::{RecoveryOptions, RecoveryResult};
+use storescope_model::edit::Edit;
+use storescope_model::facts;
+use storescope_model::finding_collector::FindingCollector;
+use storescope_model::result::claim::contradiction;
+use storescope_model::result::effects::ReplicationRole;
+use storescope_model::result::plan::Repair;
+use storescope_model::{Finding, Severity};
 
 /// The room to make for new records is this much, or a twentieth of the disk if that is more. The
 /// undo file has to hold it all.

@@ -1,15 +1,15 @@
 //! Says which of a Kafka startup's losses are gone for good.
 
-use crate::decode::num::pos_of;
-use crate::kafka::analysis::consumer::{LoadedBroker, ServedPartition};
-use crate::kafka::analysis::{metadata, stray, tiered};
-use crate::kafka::format::layout::{self, DirSuffix};
-use crate::kafka::topics;
-use crate::model::Outcome;
-use crate::model::result::destruction::{Deletion, Destruction, DestructionRules};
-use crate::model::result::effects::ReplicationRole;
-use crate::store::StorePath;
+use crate::analysis::consumer::{LoadedBroker, ServedPartition};
+use crate::analysis::{metadata, stray, tiered};
+use crate::format::layout::{self, DirSuffix};
+use crate::topics;
 use std::collections::BTreeSet;
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::store::StorePath;
+use storescope_model::Outcome;
+use storescope_model::result::destruction::{Deletion, Destruction, DestructionRules};
+use storescope_model::result::effects::ReplicationRole;
 
 pub(super) fn rules(outcome: &Outcome, loaded: &LoadedBroker) -> DestructionRules {
     // Later versions only rename a stray partition. If the metadata is lost, however, clients

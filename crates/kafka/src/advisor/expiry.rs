@@ -1,24 +1,24 @@
 //! Decides whether retention after startup is routine, or a cost of the outage or of the settings.
 
-use crate::broker::advisor::SimulatedStartup;
-use crate::contents::consumer_offsets::ConsumerOffsets;
-use crate::decode::num::pos_of;
-use crate::facts;
-use crate::kafka::analysis::consumer::{
+use crate::analysis::consumer::{
     LoadedBroker, ServedPartition, batch_timestamp_at_offset, first_delivered_offset,
 };
-use crate::kafka::analysis::retention::{downtime, newest_record_timestamp};
-use crate::kafka::format::layout::DirSuffix;
-use crate::kafka::history::written_ms;
-use crate::kafka::ids;
-use crate::kafka::startup::StartupContext;
-use crate::kafka::startup::segment::LogSegment;
-use crate::model::result::destruction::{Deletion, Destruction};
-use crate::model::retention::{DeletionReason, Downtime, RetentionForecast};
-use crate::model::{Finding, Severity};
-use crate::store::ReadError;
+use crate::analysis::retention::{downtime, newest_record_timestamp};
+use crate::format::layout::DirSuffix;
+use crate::history::written_ms;
+use crate::ids;
+use crate::startup::StartupContext;
+use crate::startup::segment::LogSegment;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::store::ReadError;
+use storescope_model::broker::advisor::SimulatedStartup;
+use storescope_model::contents::consumer_offsets::ConsumerOffsets;
+use storescope_model::facts;
+use storescope_model::result::destruction::{Deletion, Destruction};
+use storescope_model::retention::{DeletionReason, Downtime, RetentionForecast};
+use storescope_model::{Finding, Severity};
 
 /// What the forecast of retention means for the advice.
 #[derive(Default)]

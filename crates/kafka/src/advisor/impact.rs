@@ -7,25 +7,25 @@ use super::{
     LOG_SHORT, LossScanResult, METADATA_TRUNCATED, claims, forgotten_topics_finding,
     partitions_with_filler, premises, scan_losses,
 };
-use crate::advice::problems::partition_of;
-use crate::broker::RecoveryOptions;
-use crate::broker::advisor::{SimulatedStartup, StartupImpact};
-use crate::contents::consumer_offsets::ConsumerOffsets;
-use crate::decode::num::u64_of;
-use crate::facts;
-use crate::kafka::analysis::consumer::{LoadedBroker, ServedPartition};
-use crate::kafka::analysis::{metadata, retention};
-use crate::kafka::{ids, rehearsal, repairs};
-use crate::model::Outcome;
-use crate::model::result::destruction::{Deletion, Destruction};
-use crate::model::result::effects::{ReplicationRole, StartupSideEffects};
-use crate::model::result::losses::{Loss, LossEvidence, LossFate, LossKind};
-use crate::model::result::partition::PartitionFate;
-use crate::model::result::plan::{MUST_LEAD, NEEDS_CONTROLLERS, ONLY_WITHOUT_REPLICAS};
-use crate::model::retention::RetentionForecast;
-use crate::model::{Finding, Progress, Scope, Severity, history};
-use crate::store::{ReadError, StorePath};
+use crate::analysis::consumer::{LoadedBroker, ServedPartition};
+use crate::analysis::{metadata, retention};
+use crate::{ids, rehearsal, repairs};
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::decode::num::u64_of;
+use storescope_bytes::store::{ReadError, StorePath};
+use storescope_model::Outcome;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::broker::advisor::{SimulatedStartup, StartupImpact};
+use storescope_model::contents::consumer_offsets::ConsumerOffsets;
+use storescope_model::facts;
+use storescope_model::result::destruction::{Deletion, Destruction};
+use storescope_model::result::effects::{ReplicationRole, StartupSideEffects};
+use storescope_model::result::finding_scope::partition_of;
+use storescope_model::result::losses::{Loss, LossEvidence, LossFate, LossKind};
+use storescope_model::result::partition::PartitionFate;
+use storescope_model::result::plan::{MUST_LEAD, NEEDS_CONTROLLERS, ONLY_WITHOUT_REPLICAS};
+use storescope_model::retention::RetentionForecast;
+use storescope_model::{Finding, Progress, Scope, Severity, history};
 
 /// Passes every lost record to `visit`, and returns the startup's other effects on applications.
 pub(super) fn assess_impact(

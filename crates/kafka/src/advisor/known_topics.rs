@@ -1,14 +1,14 @@
 //! Says what it means when a topic with a known purpose loses records.
 
-use crate::facts;
-use crate::kafka::format::layout;
-use crate::kafka::repairs::partition_dir_of;
-use crate::kafka::topics::{self, Reader};
-use crate::model::finding::FindingRole;
-use crate::model::result::losses::{Loss, LossFate};
-use crate::model::{Fact, Finding, Location, Severity};
-use crate::store::StorePath;
+use crate::format::layout;
+use crate::repairs::partition_dir_of;
+use crate::topics::{self, Reader};
 use std::collections::BTreeMap;
+use storescope_bytes::store::StorePath;
+use storescope_model::facts;
+use storescope_model::finding::FindingRole;
+use storescope_model::result::losses::{Loss, LossFate};
+use storescope_model::{Fact, Finding, Location, Severity};
 
 /// The partitions of well-known topics that lose records which their reader needs.
 #[derive(Default)]

@@ -20,24 +20,24 @@ use super::analysis::stray;
 use super::analysis::tiered::{self, DamagedRemoteMetadata, HiddenRemoteRecords};
 use super::format::layout;
 use super::{consumer_offsets, rehearsal, repairs};
-use crate::broker::advisor::{
+use crate::ids;
+use crate::topics;
+use storescope_bytes::decode::num::u64_of;
+use storescope_model::broker::advisor::{
     BrokerPremises, SimulatedStartup, SpaceRelease, StartupImpact, StartupImpactAnalyzer,
 };
-use crate::broker::faulted_files::FaultedFiles;
-use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::decode::num::u64_of;
-use crate::kafka::ids;
-use crate::kafka::topics;
-use crate::model::edit::Edit;
+use storescope_model::broker::faulted_files::FaultedFiles;
+use storescope_model::broker::{RecoveryOptions, RecoveryResult};
+use storescope_model::edit::Edit;
 
-use crate::model::result::destruction::DestructionRules;
-use crate::model::result::losses::Loss;
+use storescope_model::result::destruction::DestructionRules;
+use storescope_model::result::losses::Loss;
 
-use crate::model::{Finding, Progress};
-use crate::store::{ReadError, Store, StorePath};
 use known_topics::KnownTopicLosses;
 use std::collections::BTreeSet;
 use std::rc::Rc;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::{Finding, Progress};
 
 const METADATA_TRUNCATED: &str = ids::K_METADATA_CUT;
 const LOG_SHORT: &str = ids::K_LOG_SHORT;

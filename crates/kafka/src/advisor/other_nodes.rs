@@ -1,15 +1,15 @@
 //! Limits what a follower fetches again to what the other nodes have, if their files were given.
 
-use crate::decode::num::pos_of;
-use crate::kafka::analysis::consumer::LoadedBroker;
-use crate::kafka::analysis::losses::input_segments;
-use crate::kafka::analysis::offset_evidence::{OffsetEvidence, scan_known_offsets};
-use crate::kafka::release::SegmentReadMode;
-use crate::kafka::repairs::partition_dir_of;
-use crate::model::result::effects::ReplicationRole;
-use crate::model::result::losses::Loss;
-use crate::store::{ReadError, Store, StorePath};
+use crate::analysis::consumer::LoadedBroker;
+use crate::analysis::losses::input_segments;
+use crate::analysis::offset_evidence::{OffsetEvidence, scan_known_offsets};
+use crate::release::SegmentReadMode;
+use crate::repairs::partition_dir_of;
 use std::collections::BTreeMap;
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::result::effects::ReplicationRole;
+use storescope_model::result::losses::Loss;
 
 /// The highest log end offset that any other node has, for each followed partition of which one of
 /// them has a copy.

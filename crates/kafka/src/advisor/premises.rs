@@ -1,25 +1,25 @@
 //! The premises of advice that only Kafka's files and settings can settle, and the free space that
 //! a startup needs.
 
-use crate::broker::advisor::BrokerPremises;
-use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::decode::num::u64_of;
-use crate::facts;
-use crate::model::result::premises::FILES_COMPLETE;
+use storescope_bytes::decode::num::u64_of;
+use storescope_model::broker::advisor::BrokerPremises;
+use storescope_model::broker::{RecoveryOptions, RecoveryResult};
+use storescope_model::facts;
+use storescope_model::result::premises::FILES_COMPLETE;
 
-use crate::kafka::analysis::retention;
-use crate::kafka::format::layout;
-use crate::kafka::ids;
-use crate::kafka::open::replicas::NodeReplicationState;
-use crate::kafka::startup::disks;
-use crate::model::ids::node_roles;
-use crate::model::result::basis::{Premise, PremiseState};
-use crate::model::result::claim::contradiction;
-use crate::model::result::effects::ReplicationRole;
-use crate::model::result::outcome::Fate;
-use crate::model::result::partition::PartitionFate;
-use crate::model::{Finding, Outcome, Severity};
-use crate::store::{Store, StorePath};
+use crate::analysis::retention;
+use crate::format::layout;
+use crate::ids;
+use crate::open::replicas::NodeReplicationState;
+use crate::startup::disks;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::ids::node_roles;
+use storescope_model::result::basis::{Premise, PremiseState};
+use storescope_model::result::claim::contradiction;
+use storescope_model::result::effects::ReplicationRole;
+use storescope_model::result::outcome::Fate;
+use storescope_model::result::partition::PartitionFate;
+use storescope_model::{Finding, Outcome, Severity};
 
 /// The space that the smallest file occupies on common file systems.
 const BLOCK_BYTES: u64 = 4096;

@@ -1,11 +1,11 @@
 //! Reads the headers of a segment's last batches.
 
-use crate::kafka::analysis::consumer::ServedPartition;
-use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
-use crate::kafka::startup::none_if_thrown;
-use crate::kafka::startup::segment::LogSegment;
-use crate::store::overlay::Overlay;
-use crate::store::{ReadError, StorePath};
+use crate::analysis::consumer::ServedPartition;
+use crate::startup::batches::{BatchReader, LocatedBatchHeader};
+use crate::startup::none_if_thrown;
+use crate::startup::segment::LogSegment;
+use storescope_bytes::store::overlay::Overlay;
+use storescope_bytes::store::{ReadError, StorePath};
 
 /// The most batches that are read after a segment's last index entry, unless the segment expires.
 /// By default there is an entry every 4 KiB, but a follower indexes only each fetch.

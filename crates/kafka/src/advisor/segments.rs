@@ -5,27 +5,27 @@
 //! every entry.
 
 use super::segment_tail::{CheckedSegment, Tail};
-use crate::broker::RecoveryResult;
-use crate::decode::calendar::DAY_MS;
-use crate::decode::num::pos_of;
-use crate::facts;
-use crate::kafka::analysis::consumer::LoadedBroker;
-use crate::kafka::analysis::log_end::CheckpointedEnds;
-use crate::kafka::analysis::retention::newest_record_timestamp;
-use crate::kafka::format::batch::LOG_OVERHEAD;
-use crate::kafka::format::index::OFFSET_ENTRY;
-use crate::kafka::format::layout::{self, DirSuffix, NO_SUFFIX};
-use crate::kafka::startup::StartupContext;
-use crate::kafka::{history, ids};
-use crate::model::edit::Edit;
-use crate::model::result::destruction::{Deletion, Destruction};
-use crate::model::result::plan::Repair;
-use crate::model::retention::{DeletionReason, RetentionForecast};
-use crate::model::{Finding, Location, Scope, Severity};
-use crate::store::overlay::Overlay;
-use crate::store::{ReadError, Store, StorePath};
+use crate::analysis::consumer::LoadedBroker;
+use crate::analysis::log_end::CheckpointedEnds;
+use crate::analysis::retention::newest_record_timestamp;
+use crate::format::batch::LOG_OVERHEAD;
+use crate::format::index::OFFSET_ENTRY;
+use crate::format::layout::{self, DirSuffix, NO_SUFFIX};
+use crate::startup::StartupContext;
+use crate::{history, ids};
 use std::collections::BTreeMap;
 use std::ops::Range;
+use storescope_bytes::decode::calendar::DAY_MS;
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::store::overlay::Overlay;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::RecoveryResult;
+use storescope_model::edit::Edit;
+use storescope_model::facts;
+use storescope_model::result::destruction::{Deletion, Destruction};
+use storescope_model::result::plan::Repair;
+use storescope_model::retention::{DeletionReason, RetentionForecast};
+use storescope_model::{Finding, Location, Scope, Severity};
 
 /// A time index is worth a repair if it makes its segment expire this much too early.
 const MAX_TIME_ERROR_MS: i64 = DAY_MS / 24;

@@ -1,13 +1,13 @@
 //! Compares what two Kafka startups serve.
 
-use crate::broker::RecoveryResult;
-use crate::kafka::analysis::consumer::{LoadedBroker, ServedPartition};
-use crate::kafka::format::layout;
-use crate::kafka::release::ReleaseBehavior;
-use crate::kafka::startup::segment::LogSegment;
-use crate::store::overlay::Overlay;
-use crate::store::same_bytes::have_same_prefix;
-use crate::store::{ReadError, StorePath};
+use crate::analysis::consumer::{LoadedBroker, ServedPartition};
+use crate::format::layout;
+use crate::release::ReleaseBehavior;
+use crate::startup::segment::LogSegment;
+use storescope_bytes::store::overlay::Overlay;
+use storescope_bytes::store::same_bytes::have_same_prefix;
+use storescope_bytes::store::{ReadError, StorePath};
+use storescope_model::broker::RecoveryResult;
 
 /// Returns true if both startups read their logs in the same way, and end with the same partitions,
 /// segments and offset indexes.

@@ -2,24 +2,24 @@
 //! notices none of this, and starts with an empty log in their place.
 
 use super::metadata::MetadataLoss;
-use crate::facts;
-use crate::kafka::format::index::OFFSET_ENTRY;
-use crate::kafka::format::layout::{self, DirSuffix, SnapshotState};
-use crate::kafka::history::{
+use crate::format::index::OFFSET_ENTRY;
+use crate::format::layout::{self, DirSuffix, SnapshotState};
+use crate::history::{
     History, checkpointed_partitions, checkpointed_watermarks, recently_deleted_partitions,
 };
-use crate::kafka::ids;
-use crate::kafka::open::cluster::{is_kraft_meta_properties, is_zookeeper_directory};
-use crate::kafka::open::leader_epochs::read_leader_epochs;
-use crate::kafka::open::replicas::NodeReplicationState;
-use crate::kafka::topics;
-use crate::model::result::claim::{Checked, ClaimSubject};
-use crate::model::result::effects::ReplicationRole;
-use crate::model::result::partition::PartitionFate;
-use crate::model::{Finding, Location, Severity};
-use crate::store::{Store, StorePath};
+use crate::ids;
+use crate::open::cluster::{is_kraft_meta_properties, is_zookeeper_directory};
+use crate::open::leader_epochs::read_leader_epochs;
+use crate::open::replicas::NodeReplicationState;
+use crate::topics;
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::facts;
+use storescope_model::result::claim::{Checked, ClaimSubject};
+use storescope_model::result::effects::ReplicationRole;
+use storescope_model::result::partition::PartitionFate;
+use storescope_model::{Finding, Location, Severity};
 
 /// What a startup has found, from which the absent parts follow.
 pub(crate) struct AbsenceCheck<'a> {

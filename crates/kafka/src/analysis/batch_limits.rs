@@ -5,14 +5,14 @@
 //! only the batches that the broker has accepted show what it is at least.
 
 use super::repair_traces::original_of_padded;
-use crate::broker::RecoveryOptions;
-use crate::kafka::contents::next_batch::IntactBatchFinder;
-use crate::kafka::format::layout::{self, DirSuffix};
-use crate::kafka::open::cluster::is_zookeeper_directory;
-use crate::kafka::release::{ReleaseBehavior, SupportedRelease};
-use crate::kafka::startup::batches::LocatedBatchHeader;
-use crate::model::Location;
-use crate::store::{ReadAt, ReadError, Store, StorePath};
+use crate::contents::next_batch::IntactBatchFinder;
+use crate::format::layout::{self, DirSuffix};
+use crate::open::cluster::is_zookeeper_directory;
+use crate::release::{ReleaseBehavior, SupportedRelease};
+use crate::startup::batches::LocatedBatchHeader;
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_model::Location;
+use storescope_model::broker::RecoveryOptions;
 
 pub(crate) const TOPIC_LIMIT_KEY: &str = "max.message.bytes";
 pub(crate) const BROKER_LIMIT_KEY: &str = "message.max.bytes";

@@ -3,13 +3,13 @@
 
 use super::consumer::{LoadedBroker, OpenTransaction};
 use super::intact_batches::for_each_intact_record;
-use crate::kafka::format::layout::{self, PartitionDirName};
-use crate::kafka::format::transaction_record::{
+use crate::format::layout::{self, PartitionDirName};
+use crate::format::transaction_record::{
     TransactionRecord, TransactionStatus, decode_transaction_record, decode_transactional_id,
 };
-use crate::store::{ReadError, Store};
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
+use storescope_bytes::store::{ReadError, Store};
 
 /// The tolerance for a record timestamp that precedes the start of its transaction. A producer sets
 /// the timestamp before it registers the partition with the coordinator, and its clock may differ

@@ -4,14 +4,14 @@
 //! Startup itself frees nothing: it only renames the files that it deletes, and removes them a
 //! minute later.
 
-use crate::facts;
-use crate::kafka::format::layout::{self, DirSuffix};
-use crate::kafka::ids;
-use crate::kafka::startup::observations::CheckpointOffsets;
-use crate::model::finding_collector::FindingCollector;
-use crate::model::{Fact, Finding, Hazard, Location, Severity};
-use crate::store::{Store, StorePath};
+use crate::format::layout::{self, DirSuffix};
+use crate::ids;
+use crate::startup::observations::CheckpointOffsets;
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::facts;
+use storescope_model::finding_collector::FindingCollector;
+use storescope_model::{Fact, Finding, Hazard, Location, Severity};
 
 /// The suffix of the temporary file that the broker writes and then renames to replace a text file.
 const TEMP_SUFFIX: &str = ".tmp";

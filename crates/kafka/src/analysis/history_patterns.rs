@@ -2,9 +2,9 @@
 //! renaming and expiry. Some events have several patterns, because the wording differs between
 //! releases.
 //!
-//! The lines that startup itself logs are in `crate::kafka::startup::server_log`.
+//! The lines that startup itself logs are in `crate::startup::server_log`.
 
-use crate::server_log::PastEventLogPattern;
+use storescope_model::server_log::PastEventLogPattern;
 
 /// The id of the event that recovery truncated a corrupt segment.
 pub(crate) const CORRUPTION: &str = "k-corrupt";

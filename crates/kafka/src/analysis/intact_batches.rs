@@ -1,12 +1,12 @@
 //! Reads the intact batches of a partition or a topic, also those after damage.
 
 use super::offset_evidence::{IntactBatch, intact_batch_at};
-use crate::kafka::contents::next_batch::IntactBatchFinder;
-use crate::kafka::contents::walk::decode_batch_records;
-use crate::kafka::format::layout;
-use crate::kafka::format::record::Record;
-use crate::kafka::startup::batches::BatchReader;
-use crate::store::{ReadError, Store, StorePath};
+use crate::contents::next_batch::IntactBatchFinder;
+use crate::contents::walk::decode_batch_records;
+use crate::format::layout;
+use crate::format::record::Record;
+use crate::startup::batches::BatchReader;
+use storescope_bytes::store::{ReadError, Store, StorePath};
 
 /// Receives a batch, and the reader that can decode it.
 type BatchVisitor<'v> = dyn FnMut(&mut BatchReader<'_>, &IntactBatch) -> Result<(), ReadError> + 'v;

@@ -1,19 +1,19 @@
 //! Totals the bytes of all segment files by what recovery does with them. Truncated ranges are
 //! scanned for intact batches, which the broker itself never does.
 
-use crate::decode::num::{self, long_of};
-use crate::kafka::contents::next_batch::{IntactBatchFinder, into_read_error};
-use crate::kafka::format::batch::LOG_OVERHEAD;
-use crate::kafka::format::layout;
-use crate::kafka::startup::StartupContext;
-use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, record_count};
-use crate::kafka::startup::load_log::PartitionLog;
-use crate::kafka::startup::segment::LogSegment;
-use crate::model::result::outcome::{Amount, Ledger};
-use crate::store::find::end_of_data;
-use crate::store::{ReadAt, ReadError, StorePath};
+use crate::contents::next_batch::{IntactBatchFinder, into_read_error};
+use crate::format::batch::LOG_OVERHEAD;
+use crate::format::layout;
+use crate::startup::StartupContext;
+use crate::startup::batches::{BatchReader, LocatedBatchHeader, record_count};
+use crate::startup::load_log::PartitionLog;
+use crate::startup::segment::LogSegment;
 use std::collections::BTreeMap;
 use std::ops::Range;
+use storescope_bytes::decode::num::{self, long_of};
+use storescope_bytes::store::find::end_of_data;
+use storescope_bytes::store::{ReadAt, ReadError, StorePath};
+use storescope_model::result::outcome::{Amount, Ledger};
 
 /// Byte totals by recovery result, for the directory and for each partition folder.
 #[derive(Default)]

@@ -1,13 +1,13 @@
 //! Finds out how far each partition once reached, from what the broker recorded outside its
 //! segments.
 
-use crate::kafka::format::layout::{self, DirSuffix};
-use crate::kafka::release::ReleaseBehavior;
-use crate::kafka::startup::batches::read_small_file;
-use crate::kafka::startup::disks;
-use crate::kafka::startup::log_dir::parse_offset_checkpoint;
-use crate::kafka::startup::observations::CheckpointOffsets;
-use crate::store::{ReadError, Store, StorePath};
+use crate::format::layout::{self, DirSuffix};
+use crate::release::ReleaseBehavior;
+use crate::startup::batches::read_small_file;
+use crate::startup::disks;
+use crate::startup::log_dir::parse_offset_checkpoint;
+use crate::startup::observations::CheckpointOffsets;
+use storescope_bytes::store::{ReadError, Store, StorePath};
 
 /// The checkpoints that say which offsets a partition had, by a name such as `orders-0`.
 pub(crate) struct CheckpointedEnds {

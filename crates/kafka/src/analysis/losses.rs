@@ -19,25 +19,25 @@ use super::offset_set::OffsetSet;
 use super::transactions::{
     TransactionHistory, TransactionOutcome, TransactionSpan, read_aborted_transactions,
 };
-use crate::broker::RecoveryResult;
-use crate::facts;
-use crate::kafka::format::batch::MARKER_BYTES;
-use crate::kafka::format::index::AbortedTxn;
-use crate::kafka::format::layout::{self, DirSuffix};
-use crate::kafka::format::record::{DecodedRecords, Record, RecordError};
-use crate::kafka::ids;
-use crate::kafka::release::SegmentReadMode;
-use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, max_records_in};
-use crate::kafka::startup::parallel_crc::BatchScanner;
-use crate::kafka::startup::{BrokerException, StartupContext};
-use crate::kafka::topics;
-use crate::model::result::effects::ReplicationRole;
-use crate::model::result::losses::{Loss, LossEvidence, LossFate, LossKind, Slot};
-use crate::model::scope::partition_folder;
-use crate::model::{Fact, Finding, Location, Progress, Scope, Severity};
-use crate::store::{ReadError, Store, StorePath};
+use crate::format::batch::MARKER_BYTES;
+use crate::format::index::AbortedTxn;
+use crate::format::layout::{self, DirSuffix};
+use crate::format::record::{DecodedRecords, Record, RecordError};
+use crate::ids;
+use crate::release::SegmentReadMode;
+use crate::startup::batches::{BatchReader, LocatedBatchHeader, max_records_in};
+use crate::startup::parallel_crc::BatchScanner;
+use crate::startup::{BrokerException, StartupContext};
+use crate::topics;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::RecoveryResult;
+use storescope_model::facts;
+use storescope_model::result::effects::ReplicationRole;
+use storescope_model::result::losses::{Loss, LossEvidence, LossFate, LossKind, Slot};
+use storescope_model::scope::partition_folder;
+use storescope_model::{Fact, Finding, Location, Progress, Scope, Severity};
 
 /// Passes every lost record to `visit`. `original` is the unmodified store, and `started` is a
 /// startup on it or on an edited copy. A failed startup loses only what it has truncated.
@@ -74,7 +74,7 @@ pub(crate) struct ConsumerVisibleProblems {
     pub blocked_partitions: BTreeSet<StorePath>,
     /// Counts of the aborted records that consumers receive, the committed records that they do
     /// not, and the transactions affected. See
-    /// [`crate::model::result::effects::StartupSideEffects`].
+    /// [`storescope_model::result::effects::StartupSideEffects`].
     pub aborted_delivered: u64,
     pub committed_hidden: u64,
     pub transactions_changed: u64,

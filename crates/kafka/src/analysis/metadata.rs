@@ -1,24 +1,24 @@
 //! Findings about the KRaft metadata log: truncation, missing records and an unsupported
 //! `metadata.version`.
 
-use crate::broker::RecoveryOptions;
-use crate::facts;
-use crate::kafka::format::layout;
-use crate::kafka::ids;
-use crate::kafka::open::bootstrap::OLDEST_LEVEL_SINCE_4;
-use crate::kafka::open::cluster::read_property;
-use crate::kafka::open::cluster_image::ClusterImage;
-use crate::kafka::open::detect_version::release_line_for_metadata_version;
-use crate::kafka::open::missing_directories::{lists_directories, missing_directories_finding};
-use crate::kafka::open::preflight;
-use crate::kafka::open::replicas::{NodeReplicationState, is_broker_only};
-use crate::kafka::release::Release;
-use crate::kafka::startup::StartupContext;
-use crate::model::result::outcome::{EndKind, StartupEnd};
-use crate::model::result::partition::PartitionFate;
-use crate::model::{Fact, Finding, Hazard, Location, Outcome, Severity};
-use crate::store::{ReadError, Store, StorePath};
+use crate::format::layout;
+use crate::ids;
+use crate::open::bootstrap::OLDEST_LEVEL_SINCE_4;
+use crate::open::cluster::read_property;
+use crate::open::cluster_image::ClusterImage;
+use crate::open::detect_version::release_line_for_metadata_version;
+use crate::open::missing_directories::{lists_directories, missing_directories_finding};
+use crate::open::preflight;
+use crate::open::replicas::{NodeReplicationState, is_broker_only};
+use crate::release::Release;
+use crate::startup::StartupContext;
 use std::ops::Range;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::facts;
+use storescope_model::result::outcome::{EndKind, StartupEnd};
+use storescope_model::result::partition::PartitionFate;
+use storescope_model::{Fact, Finding, Hazard, Location, Outcome, Severity};
 
 /// The ids of the findings about a torn snapshot that can be deleted: one that stops the node, and
 /// one that it runs with.

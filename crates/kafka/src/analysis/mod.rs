@@ -63,27 +63,27 @@ use super::startup::{
     BrokerException, ExceptionDetails, StartupContext, StartupResult, disks, observations,
 };
 use super::{options, rules};
-use crate::broker::{BadSetting, RecoveryOptions, RecoveryResult};
-use crate::facts;
-use crate::kafka::ids;
-use crate::model::finding::Hazard;
-use crate::model::ids::file_roles;
-use crate::model::replay::rule::StepKind;
-use crate::model::replay::trace::Mark;
-use crate::model::result::claim::{Checked, ClaimSubject, contradiction};
-use crate::model::result::outcome::{
-    BeforeAfter, BrokerUsed, EndKind, Fate, FileFate, Outcome, Stage, StageName, StartupEnd,
-};
-use crate::model::result::partition::PartitionFate;
-use crate::model::result::preview::StartupPreview;
-use crate::model::versions::release::ActiveRules;
-use crate::model::{Fact, Finding, Location, Progress, Severity, Trace};
-use crate::store::find::end_of_data;
-use crate::store::{ReadError, Store, StorePath};
+use crate::ids;
 use metadata::MetadataLoss;
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
+use storescope_bytes::store::find::end_of_data;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::{BadSetting, RecoveryOptions, RecoveryResult};
+use storescope_model::facts;
+use storescope_model::finding::Hazard;
+use storescope_model::ids::file_roles;
+use storescope_model::replay::rule::StepKind;
+use storescope_model::replay::trace::Mark;
+use storescope_model::result::claim::{Checked, ClaimSubject, contradiction};
+use storescope_model::result::outcome::{
+    BeforeAfter, BrokerUsed, EndKind, Fate, FileFate, Outcome, Stage, StageName, StartupEnd,
+};
+use storescope_model::result::partition::PartitionFate;
+use storescope_model::result::preview::StartupPreview;
+use storescope_model::versions::release::ActiveRules;
+use storescope_model::{Fact, Finding, Location, Progress, Severity, Trace};
 
 /// Simulates a broker's startup on a log directory and returns the full result.
 ///

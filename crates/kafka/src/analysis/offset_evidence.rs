@@ -9,19 +9,19 @@
 //! never receive, but that case cannot be distinguished from a loss.
 
 use super::repair_traces::{is_outdated_filler, original_of_padded};
-use crate::decode::num::u64_of;
-use crate::kafka::contents::next_batch::IntactBatchFinder;
-use crate::kafka::format::batch::MARKER_BYTES;
-use crate::kafka::format::{legacy, record};
-use crate::kafka::release::SegmentReadMode;
-use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, max_records_in};
-use crate::kafka::startup::parallel_crc::BatchScanner;
-use crate::kafka::startup::{BrokerException, none_if_thrown};
-use crate::model::Location;
-use crate::store::find::end_of_data;
-use crate::store::{ReadAt, ReadError, StorePath};
+use crate::contents::next_batch::IntactBatchFinder;
+use crate::format::batch::MARKER_BYTES;
+use crate::format::{legacy, record};
+use crate::release::SegmentReadMode;
+use crate::startup::batches::{BatchReader, LocatedBatchHeader, max_records_in};
+use crate::startup::parallel_crc::BatchScanner;
+use crate::startup::{BrokerException, none_if_thrown};
 use std::ops::Range;
 use std::rc::Rc;
+use storescope_bytes::decode::num::u64_of;
+use storescope_bytes::store::find::end_of_data;
+use storescope_bytes::store::{ReadAt, ReadError, StorePath};
+use storescope_model::Location;
 
 /// A segment file of the unmodified input.
 pub(crate) struct InputSegment {

@@ -4,17 +4,17 @@
 //!
 //! [`super::absent`] reports what other files show to have existed.
 
-use crate::facts;
-use crate::kafka::format::layout;
-use crate::kafka::ids;
-use crate::kafka::open::leader_epochs::read_leader_epochs;
-use crate::kafka::startup::StartupContext;
-use crate::kafka::startup::disks;
-use crate::kafka::startup::observations::OffsetCheckpoint;
-use crate::model::result::partial_log::MissingLogFilesCause;
-use crate::model::{Facts, Finding, Location, Severity};
-use crate::store::StorePath;
+use crate::format::layout;
+use crate::ids;
+use crate::open::leader_epochs::read_leader_epochs;
+use crate::startup::StartupContext;
+use crate::startup::disks;
+use crate::startup::observations::OffsetCheckpoint;
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::store::StorePath;
+use storescope_model::facts;
+use storescope_model::result::partial_log::MissingLogFilesCause;
+use storescope_model::{Facts, Finding, Location, Severity};
 
 /// Returns the findings about missing files for all partitions that startup tried to load.
 pub(crate) fn missing_file_findings(broker: &StartupContext<'_>) -> Vec<Finding> {

@@ -4,25 +4,25 @@
 //! The KRaft metadata log has a row too if its recovery is simulated.
 
 use super::ledger::{PartitionByteTotals, RecoveryByteTotals};
-use crate::broker::RecoveryOptions;
-use crate::decode::num::{long_len, long_of, u64_of};
-use crate::kafka::format::layout;
-use crate::kafka::ids;
-use crate::kafka::options::file::CLEANER_ENABLED;
-use crate::kafka::release::Release;
-use crate::kafka::startup::StartupContext;
-use crate::kafka::startup::batches;
-use crate::kafka::startup::disks;
-use crate::kafka::startup::load_log::PartitionLog;
-use crate::kafka::startup::log_dir::parse_offset_checkpoint;
-use crate::kafka::startup::observations::CheckpointOffsets;
-use crate::kafka::startup::observations::{LoadFailure, PartitionLoadOutcome};
-use crate::model::result::outcome::BeforeAfter;
-use crate::model::result::partition::{PartitionFate, PartitionVerdict, sort_worst_first};
-use crate::model::{Finding, Location};
-use crate::store::StorePath;
+use crate::format::layout;
+use crate::ids;
+use crate::options::file::CLEANER_ENABLED;
+use crate::release::Release;
+use crate::startup::StartupContext;
+use crate::startup::batches;
+use crate::startup::disks;
+use crate::startup::load_log::PartitionLog;
+use crate::startup::log_dir::parse_offset_checkpoint;
+use crate::startup::observations::CheckpointOffsets;
+use crate::startup::observations::{LoadFailure, PartitionLoadOutcome};
 use layout::{DirSuffix, PartitionDirName};
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::decode::num::{long_len, long_of, u64_of};
+use storescope_bytes::store::StorePath;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::result::outcome::BeforeAfter;
+use storescope_model::result::partition::{PartitionFate, PartitionVerdict, sort_worst_first};
+use storescope_model::{Finding, Location};
 
 /// The checkpoints that the broker reads after loading, each with the id of the finding that it is
 /// corrupt.
@@ -186,7 +186,7 @@ impl StartupContext<'_> {
             .map(|(id, name)| {
                 let place = Location::whole(&StorePath::new(name), 0);
                 let bytes = self.read_late_checkpoint(name).unwrap_or_default();
-                let facts = crate::kafka::startup::editing_mistake(&bytes);
+                let facts = crate::startup::editing_mistake(&bytes);
                 Finding::startup_blocker(id, Some(place), facts)
             })
             .collect()

@@ -3,11 +3,11 @@
 
 use super::intact_batches::for_each_intact_record;
 use super::offset_set::OffsetSet;
-use crate::kafka::format::remote_record::{RemoteContents, RemoteState, decode_remote_record};
-use crate::kafka::history::read_topic_id;
-use crate::kafka::topics::REMOTE_METADATA_TOPIC;
-use crate::store::{ReadError, Store, StorePath};
+use crate::format::remote_record::{RemoteContents, RemoteState, decode_remote_record};
+use crate::history::read_topic_id;
+use crate::topics::REMOTE_METADATA_TOPIC;
 use std::collections::BTreeMap;
+use storescope_bytes::store::{ReadError, Store, StorePath};
 
 /// What the metadata shows about one tiered partition.
 #[derive(Default)]

@@ -1,14 +1,14 @@
 //! Recognises what a repair has written where the header of a batch does not show it: a padded
 //! batch, and the fillers of earlier releases that only some clients can read.
 
-use crate::decode::num::{u64_of, usize_of};
-use crate::kafka::format::batch::{self, HEADER, HEADER_U64, MARKER_BYTES};
-use crate::kafka::format::compression::Codec;
-use crate::kafka::format::padded_gzip::{self, OriginalBatch};
-use crate::kafka::format::varint::varint;
-use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
-use crate::kafka::startup::none_if_thrown;
-use crate::store::{ReadAt, ReadError, StorePath, read_range};
+use crate::format::batch::{self, HEADER, HEADER_U64, MARKER_BYTES};
+use crate::format::compression::Codec;
+use crate::format::padded_gzip::{self, OriginalBatch};
+use crate::format::varint::varint;
+use crate::startup::batches::{BatchReader, LocatedBatchHeader};
+use crate::startup::none_if_thrown;
+use storescope_bytes::decode::num::{u64_of, usize_of};
+use storescope_bytes::store::{ReadAt, ReadError, StorePath, read_range};
 
 /// The size of a v0 message without key and value. A v1 message also has a timestamp.
 const V0_OVERHEAD: u64 = 26;

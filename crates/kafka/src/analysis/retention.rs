@@ -9,24 +9,24 @@
 //! Source: `LogManager#cleanupLogs`, `UnifiedLog#deleteOldSegments`, `LogSegment#largestTimestamp`.
 
 use super::consumer::{LoadedBroker, ServedPartition};
-use crate::broker::RecoveryResult;
-use crate::decode::calendar::DAY_MS;
-use crate::decode::num::long_of;
-use crate::facts;
-use crate::kafka::format::checkpoint::{self, offset_entry};
-use crate::kafka::format::layout::{self, DirSuffix};
-use crate::kafka::history::modified_ms;
-use crate::kafka::ids;
-use crate::kafka::options::Retention;
-use crate::kafka::startup::StartupContext;
-use crate::kafka::startup::batches::read_small_file;
-use crate::kafka::startup::segment::LogSegment;
-use crate::kafka::topics;
-use crate::model::result::outcome::StageName;
-use crate::model::retention::{DeletionReason, Downtime, RetentionForecast, ScheduledDeletion};
-use crate::model::{Fact, Finding, Hazard, Location, Severity};
-use crate::store::overlay::Overlay;
-use crate::store::{Store, StorePath};
+use crate::format::checkpoint::{self, offset_entry};
+use crate::format::layout::{self, DirSuffix};
+use crate::history::modified_ms;
+use crate::ids;
+use crate::options::Retention;
+use crate::startup::StartupContext;
+use crate::startup::batches::read_small_file;
+use crate::startup::segment::LogSegment;
+use crate::topics;
+use storescope_bytes::decode::calendar::DAY_MS;
+use storescope_bytes::decode::num::long_of;
+use storescope_bytes::store::overlay::Overlay;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::broker::RecoveryResult;
+use storescope_model::facts;
+use storescope_model::result::outcome::StageName;
+use storescope_model::retention::{DeletionReason, Downtime, RetentionForecast, ScheduledDeletion};
+use storescope_model::{Fact, Finding, Hazard, Location, Severity};
 
 /// File systems and archives round the time of a file down by less than this.
 const FILE_TIME_ERROR_MS: i64 = 5000;

@@ -1,26 +1,26 @@
 //! Serializes the simulated broker's state in the format of the dumps from real brokers, so that
 //! tests can compare the two.
 
-use crate::kafka::format::batch::decrement_sequence;
-use crate::kafka::format::checkpoint;
-use crate::kafka::format::index::AbortedTxn;
-use crate::kafka::format::layout::{self, DirSuffix};
-use crate::kafka::format::snapshot;
-use crate::kafka::release::ProducerQuirks;
-use crate::kafka::startup::batches;
-use crate::kafka::startup::index::{LazyIndex, MappedIndexEntry};
-use crate::kafka::startup::load_log::PartitionLog;
-use crate::kafka::startup::observations::OffsetCheckpoint;
-use crate::kafka::startup::producers::ProducerEntry;
-use crate::kafka::startup::segment::LogSegment;
-use crate::kafka::startup::{BrokerException, StartupContext, StartupResult};
-use crate::model::result::outcome::{EndKind, StartupEnd};
-use crate::store::find::is_zeros;
-use crate::store::overlay::Overlay;
-use crate::store::{ReadAt, StorePath};
+use crate::format::batch::decrement_sequence;
+use crate::format::checkpoint;
+use crate::format::index::AbortedTxn;
+use crate::format::layout::{self, DirSuffix};
+use crate::format::snapshot;
+use crate::release::ProducerQuirks;
+use crate::startup::batches;
+use crate::startup::index::{LazyIndex, MappedIndexEntry};
+use crate::startup::load_log::PartitionLog;
+use crate::startup::observations::OffsetCheckpoint;
+use crate::startup::producers::ProducerEntry;
+use crate::startup::segment::LogSegment;
+use crate::startup::{BrokerException, StartupContext, StartupResult};
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
+use storescope_bytes::store::find::is_zeros;
+use storescope_bytes::store::overlay::Overlay;
+use storescope_bytes::store::{ReadAt, StorePath};
+use storescope_model::result::outcome::{EndKind, StartupEnd};
 
 /// The label of a file that lost only trailing zeros.
 const PADDING_TRUNCATED: &str = "padding-cut";

@@ -5,20 +5,20 @@
 //! delete them.
 
 use super::consumer::{LoadedBroker, ServedPartition};
-use crate::broker::RecoveryOptions;
-use crate::facts;
-use crate::kafka::format::layout::{self, DirSuffix};
-use crate::kafka::history::History;
-use crate::kafka::ids;
-use crate::kafka::open::cluster::{is_kraft_meta_properties, read_node_id, read_property};
-use crate::kafka::open::cluster_image::ClusterImage;
-use crate::kafka::open::preflight;
-use crate::kafka::startup::StartupContext;
-use crate::kafka::startup::load_log::PartitionLog;
-use crate::kafka::topics;
-use crate::model::{Fact, Finding, Hazard, Location, Severity};
-use crate::store::{Store, StorePath};
+use crate::format::layout::{self, DirSuffix};
+use crate::history::History;
+use crate::ids;
+use crate::open::cluster::{is_kraft_meta_properties, read_node_id, read_property};
+use crate::open::cluster_image::ClusterImage;
+use crate::open::preflight;
+use crate::startup::StartupContext;
+use crate::startup::load_log::PartitionLog;
+use crate::topics;
 use std::collections::BTreeMap;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::facts;
+use storescope_model::{Fact, Finding, Hazard, Location, Severity};
 
 /// The reason why a loaded partition is not served.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

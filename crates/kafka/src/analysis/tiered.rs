@@ -9,23 +9,23 @@
 use super::consumer::{LoadedBroker, ServedPartition};
 use super::offset_set::OffsetSet;
 use super::remote_segments::{RemoteLog, offsets_of, read_remote_logs};
-use crate::decode::num::{long_of, u64_of};
-use crate::facts;
-use crate::kafka::format::checkpoint::{self, epoch_entry};
-use crate::kafka::format::layout::{self, DirSuffix};
-use crate::kafka::format::remote_record::{RemoteContents, RemoteState};
-use crate::kafka::history::first_base_offset;
-use crate::kafka::ids;
-use crate::kafka::open::directories::read_offset_checkpoint;
-use crate::kafka::startup::batches::read_small_file;
-use crate::model::result::destruction::{Deletion, Destruction};
-use crate::model::result::effects::ReplicationRole;
-use crate::model::result::losses::{Loss, LossEvidence, LossFate, LossKind, Slot};
-use crate::model::{Fact, Finding, Hazard, Location, Scope, Severity};
-use crate::store::overlay::Overlay;
-use crate::store::{ReadError, Store, StorePath};
+use crate::format::checkpoint::{self, epoch_entry};
+use crate::format::layout::{self, DirSuffix};
+use crate::format::remote_record::{RemoteContents, RemoteState};
+use crate::history::first_base_offset;
+use crate::ids;
+use crate::open::directories::read_offset_checkpoint;
+use crate::startup::batches::read_small_file;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
+use storescope_bytes::decode::num::{long_of, u64_of};
+use storescope_bytes::store::overlay::Overlay;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::facts;
+use storescope_model::result::destruction::{Deletion, Destruction};
+use storescope_model::result::effects::ReplicationRole;
+use storescope_model::result::losses::{Loss, LossEvidence, LossFate, LossKind, Slot};
+use storescope_model::{Fact, Finding, Hazard, Location, Scope, Severity};
 
 /// Notes that the broker uses tiered storage, which creates its index cache at the first startup.
 pub(crate) fn tiered_storage_finding(store: &Store) -> Option<Finding> {

@@ -14,17 +14,17 @@
 
 use super::coordinator_log::TransactionCoordinatorLog;
 use super::offset_evidence::{ConsecutiveBatches, InputSegment, OffsetEvidence};
-use crate::decode::Cursor;
-use crate::decode::num::{pos_of, usize_of};
-use crate::kafka::contents::walk::decode_batch_records;
-use crate::kafka::format::batch::MARKER_BYTES;
-use crate::kafka::format::index::{ABORTED_TXN, AbortedTxn, aborted_txn};
-use crate::kafka::format::layout::{self, PartitionDirName};
-use crate::kafka::format::record::Record;
-use crate::kafka::release::SegmentReadMode;
-use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, read_small_file};
-use crate::store::{ReadError, Store, StorePath};
+use crate::contents::walk::decode_batch_records;
+use crate::format::batch::MARKER_BYTES;
+use crate::format::index::{ABORTED_TXN, AbortedTxn, aborted_txn};
+use crate::format::layout::{self, PartitionDirName};
+use crate::format::record::Record;
+use crate::release::SegmentReadMode;
+use crate::startup::batches::{BatchReader, LocatedBatchHeader, read_small_file};
 use std::collections::BTreeMap;
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::{pos_of, usize_of};
+use storescope_bytes::store::{ReadError, Store, StorePath};
 
 /// How a transaction ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -2,13 +2,13 @@
 //! into memory. Kafka maps its indexes, so its log directory goes offline when retention or
 //! compaction replaces a segment (KAFKA-1194).
 
-use crate::broker::RecoveryOptions;
-use crate::facts;
-use crate::kafka::format::layout;
-use crate::kafka::ids;
-use crate::kafka::options::file::split_list;
-use crate::model::{Finding, Location, Severity};
-use crate::store::{Store, StorePath};
+use crate::format::layout;
+use crate::ids;
+use crate::options::file::split_list;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::facts;
+use storescope_model::{Finding, Location, Severity};
 
 /// Reports a log directory on a Windows drive, and a segment that was left half renamed. Elsewhere
 /// that only shows a crash between two renames.

@@ -21,17 +21,17 @@ use super::rules;
 use super::startup::batches::{
     BatchReader, LocatedBatchHeader, MAX_SMALL_FILE_BYTES, read_small_file,
 };
-use crate::broker::RecoveryOptions;
-use crate::decode::Cursor;
-use crate::decode::num::{u64_of, usize_of};
-use crate::facts;
-use crate::kafka::ids;
-use crate::model::finding_collector::FindingCollector;
-use crate::model::result::check_report::{CheckReport, CheckTotals};
-use crate::model::{Fact, Facts, Finding, Location, Outcome, Progress, Scope, Severity};
-use crate::store::find::{end_of_data, end_of_data_before};
-use crate::store::{ReadAt, ReadError, Store, StorePath, read_at_most};
+use crate::ids;
 use std::collections::BTreeMap;
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::{u64_of, usize_of};
+use storescope_bytes::store::find::{end_of_data, end_of_data_before};
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath, read_at_most};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::facts;
+use storescope_model::finding_collector::FindingCollector;
+use storescope_model::result::check_report::{CheckReport, CheckTotals};
+use storescope_model::{Fact, Facts, Finding, Location, Outcome, Progress, Scope, Severity};
 
 /// Checks an entire log directory. `outcome` is a simulated startup, and is used to mark the
 /// findings that affect recovery.

@@ -12,14 +12,14 @@
 //!
 //! [`super::load`] decides which batches the coordinator receives.
 
-use crate::decode::Cursor;
-use crate::kafka::format::batch::{NO_PRODUCER_ID, NO_TIMESTAMP};
-use crate::kafka::format::group_record::{self, GroupRecord, GroupValue};
-use crate::kafka::format::record::{ABORT_MARKER, COMMIT_MARKER, Record};
-use crate::kafka::format::schema::{self, Members, SchemaValue};
-use crate::kafka::release::GroupCoordinatorBehavior;
-use crate::kafka::startup::batches::LocatedBatchHeader;
+use crate::format::batch::{NO_PRODUCER_ID, NO_TIMESTAMP};
+use crate::format::group_record::{self, GroupRecord, GroupValue};
+use crate::format::record::{ABORT_MARKER, COMMIT_MARKER, Record};
+use crate::format::schema::{self, Members, SchemaValue};
+use crate::release::GroupCoordinatorBehavior;
+use crate::startup::batches::LocatedBatchHeader;
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::decode::Cursor;
 
 /// The key of a committed offset: a group, a topic and a partition.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]

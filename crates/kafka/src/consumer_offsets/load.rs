@@ -4,17 +4,15 @@
 //! [`super::coordinator`] applies the records.
 
 use super::coordinator::{CoordinatorState, RejectedRecord};
-use crate::kafka::analysis::consumer::{ServedPartition, fetch};
-use crate::kafka::contents::walk::{
-    SegmentFile, SegmentItem, decode_batch_records, none_if_thrown,
-};
-use crate::kafka::format::batch::HEADER_TO_MAGIC;
-use crate::kafka::release::GroupCoordinatorBehavior;
-use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, exception_for_record_error};
-use crate::kafka::startup::{BrokerException, StartupContext};
-use crate::model::Location;
-use crate::store::ReadError;
+use crate::analysis::consumer::{ServedPartition, fetch};
+use crate::contents::walk::{SegmentFile, SegmentItem, decode_batch_records, none_if_thrown};
+use crate::format::batch::HEADER_TO_MAGIC;
+use crate::release::GroupCoordinatorBehavior;
+use crate::startup::batches::{BatchReader, LocatedBatchHeader, exception_for_record_error};
+use crate::startup::{BrokerException, StartupContext};
 use std::collections::BTreeSet;
+use storescope_bytes::store::ReadError;
+use storescope_model::Location;
 
 /// The default of `offsets.load.buffer.size`.
 const LOAD_BUFFER_BYTES: u64 = 5 << 20;

@@ -34,18 +34,18 @@ use super::open::leader_epochs::LeaderEpochs;
 use super::release::GroupCoordinatorBehavior;
 use super::startup::StartupContext;
 use super::topics::SHARE_STATE_TOPIC;
-use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::contents::consumer_offsets::{
-    ConsumerOffsets, GroupProgress, LogEnds, NextDelivery, QueueEnds,
-};
-use crate::model::Finding;
-use crate::model::finding_collector::FindingCollector;
-use crate::model::result::effects::ReplicationRole;
-use crate::model::result::partition::PartitionFate;
-use crate::model::retention::Downtime;
-use crate::store::{ReadError, Store, StorePath};
 use coordinator::{CommitKey, CoordinatorState, OffsetCommit};
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::Finding;
+use storescope_model::broker::{RecoveryOptions, RecoveryResult};
+use storescope_model::contents::consumer_offsets::{
+    ConsumerOffsets, GroupProgress, LogEnds, NextDelivery, QueueEnds,
+};
+use storescope_model::finding_collector::FindingCollector;
+use storescope_model::result::effects::ReplicationRole;
+use storescope_model::result::partition::PartitionFate;
+use storescope_model::retention::Downtime;
 
 /// Returns the committed offsets and resume points after startup. The result is empty if the broker
 /// does not start.

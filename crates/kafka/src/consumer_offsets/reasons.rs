@@ -9,7 +9,8 @@ pub(super) const K_EXPIRES: &str = "k-expires";
 pub(super) const K_EXPIRES_ELSEWHERE: &str = "k-expires-elsewhere";
 pub(super) const K_GOES_ON: &str = "k-goes-on";
 pub(super) const K_NEVER_COMMITTED: &str = "k-never-committed";
-pub(super) const K_NO_POSITION: &str = crate::contents::consumer_offsets::COMMIT_TRUNCATED;
+pub(super) const K_NO_POSITION: &str =
+    storescope_model::contents::consumer_offsets::COMMIT_TRUNCATED;
 pub(super) const K_NOT_SERVED: &str = "k-not-served";
 pub(super) const K_SET_ASIDE: &str = "k-set-aside";
 pub(super) const K_SHARE_NEW: &str = "k-share-new";

@@ -6,17 +6,17 @@
 
 use super::coordinator::OffsetCommit;
 use super::reasons;
-use crate::contents::consumer_offsets::{MessageSpan, NextDelivery};
-use crate::contents::rows::Explanation;
-use crate::decode::num::pos_of;
-use crate::facts;
-use crate::kafka::analysis::consumer::{
+use crate::analysis::consumer::{
     ServedPartition, batch_timestamp_at_offset, first_delivered_offset,
 };
-use crate::kafka::startup::StartupContext;
-use crate::model::Facts;
-use crate::store::ReadError;
+use crate::startup::StartupContext;
 use std::iter::once;
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::store::ReadError;
+use storescope_model::Facts;
+use storescope_model::contents::consumer_offsets::{MessageSpan, NextDelivery};
+use storescope_model::contents::rows::Explanation;
+use storescope_model::facts;
 
 /// Returns where a group resumes after `commit`. `lost_commit` is a newer commit that startup
 /// truncated, if there is one.

@@ -7,25 +7,23 @@
 //! Source: `ShareCoordinatorShard#replay`, `SharePartition#maybeInitialize`.
 
 use super::{incidents, reasons, resume};
-use crate::contents::consumer_offsets::{GroupProgress, MessageSpan, NextDelivery};
-use crate::contents::rows::Explanation;
-use crate::decode::java;
-use crate::facts;
-use crate::kafka::analysis::consumer::{LoadedBroker, ServedPartition};
-use crate::kafka::analysis::intact_batches::for_each_intact_record;
-use crate::kafka::analysis::offset_set::OffsetSet;
-use crate::kafka::format::layout::{self, PartitionDirName};
-use crate::kafka::format::share_record::{
-    ShareKey, decode_initialized_partitions, decode_share_record,
-};
-use crate::kafka::history::read_topic_id;
-use crate::kafka::ids;
-use crate::kafka::release::Release;
-use crate::kafka::topics::SHARE_STATE_TOPIC;
-use crate::model::finding_collector::FindingCollector;
-use crate::model::{Fact, Location, Scope, Severity};
-use crate::store::{ReadError, Store, StorePath};
+use crate::analysis::consumer::{LoadedBroker, ServedPartition};
+use crate::analysis::intact_batches::for_each_intact_record;
+use crate::analysis::offset_set::OffsetSet;
+use crate::format::layout::{self, PartitionDirName};
+use crate::format::share_record::{ShareKey, decode_initialized_partitions, decode_share_record};
+use crate::history::read_topic_id;
+use crate::ids;
+use crate::release::Release;
+use crate::topics::SHARE_STATE_TOPIC;
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::decode::java;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::contents::consumer_offsets::{GroupProgress, MessageSpan, NextDelivery};
+use storescope_model::contents::rows::Explanation;
+use storescope_model::facts;
+use storescope_model::finding_collector::FindingCollector;
+use storescope_model::{Fact, Location, Scope, Severity};
 
 /// The progress of a share group in one partition.
 struct ShareState {

@@ -3,10 +3,10 @@
 
 use super::index_file::{IndexFileKind, written_entry_count};
 use super::next_batch::IntactBatchFinder;
-use crate::kafka::format::index::OFFSET_ENTRY;
-use crate::kafka::format::layout;
-use crate::kafka::startup::batches::LocatedBatchHeader;
-use crate::store::{ReadAt, ReadError, Store, StorePath};
+use crate::format::index::OFFSET_ENTRY;
+use crate::format::layout;
+use crate::startup::batches::LocatedBatchHeader;
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
 
 /// Returns a batch boundary at or before `position`, from which a scan can start. That is the
 /// nearest indexed position if an intact batch begins there, and otherwise the start of the file.

@@ -6,16 +6,16 @@
 use super::walk::{
     SegmentFile, legacy_message, list_segment_files, next_batch_ignoring_size_limit, none_if_thrown,
 };
-use crate::broker::RecoveryOptions;
-use crate::decode::java;
-use crate::kafka::format::batch;
-use crate::kafka::format::compression::Codec;
-use crate::kafka::format::record::{DecodedRecords, Record};
-use crate::kafka::startup::BrokerException;
-use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
-use crate::model::ids::dump_markers;
-use crate::store::{ReadError, Store};
+use crate::format::batch;
+use crate::format::compression::Codec;
+use crate::format::record::{DecodedRecords, Record};
+use crate::startup::BrokerException;
+use crate::startup::batches::{BatchReader, LocatedBatchHeader};
 use serde_json::{Map, Value as Json, json};
+use storescope_bytes::decode::java;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::ids::dump_markers;
 
 /// Passes one JSON object to `line` for every segment, batch and record. The format matches the
 /// test dumps taken from real brokers.

@@ -1,27 +1,27 @@
 //! Presents a partition's index entries as table rows, and checks each against the batch that it
 //! points to.
 //!
-//! The broker's own index code is in `crate::kafka::startup::index`, and [`crate::kafka::check`]
+//! The broker's own index code is in `crate::startup::index`, and [`crate::check`]
 //! checks an entire directory.
 
 use super::index_file::{IndexEntry, IndexFileKind, written_entry_count};
 use super::segment_log::{BatchWithOffsets, SegmentBatchLookup, SegmentLookup};
-use crate::broker::RecoveryOptions;
-use crate::contents::rows::{
+use crate::format::batch::NO_TIMESTAMP;
+use crate::format::index::AbortedTxn;
+use crate::format::layout;
+use crate::ids;
+use storescope_bytes::decode::field_names;
+use storescope_bytes::decode::num::{long_of, usize_of};
+use storescope_bytes::decode::{FieldRow, FieldTree, Value};
+use storescope_bytes::store::{ReadError, ReadWindow, Store, StorePath};
+use storescope_model::Location;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::contents::rows::{
     EntryRow, Explanation, FileEntryRange, QueueOrIndexEntryList, RecoveredLogState, TargetMessage,
 };
-use crate::decode::field_names;
-use crate::decode::num::{long_of, usize_of};
-use crate::decode::{FieldRow, FieldTree, Value};
-use crate::facts;
-use crate::kafka::format::batch::NO_TIMESTAMP;
-use crate::kafka::format::index::AbortedTxn;
-use crate::kafka::format::layout;
-use crate::kafka::ids;
-use crate::model::Location;
-use crate::model::replay::map::LaneKind;
-use crate::model::replay::trace::StoreSnapshotPoint;
-use crate::store::{ReadError, ReadWindow, Store, StorePath};
+use storescope_model::facts;
+use storescope_model::replay::map::LaneKind;
+use storescope_model::replay::trace::StoreSnapshotPoint;
 
 /// The column names of a partition's index table, which shows the entries of both its offset and
 /// time indexes.
@@ -332,7 +332,7 @@ struct IndexEntryCheckResult {
 }
 
 impl IndexEntryCheckResult {
-    fn invalid_entry(id: &str, facts: crate::model::Facts) -> Self {
+    fn invalid_entry(id: &str, facts: storescope_model::Facts) -> Self {
         Self {
             defect: Some(Explanation::new(id, facts)),
             ..Self::default()

@@ -1,11 +1,11 @@
 //! Reads the entries of a segment's offset, time and transaction indexes.
 
-use crate::decode::Cursor;
-use crate::decode::field_names;
-use crate::kafka::format::index::{ABORTED_TXN, AbortedTxn, OFFSET_ENTRY, TIME_ENTRY, aborted_txn};
-use crate::kafka::format::layout;
-use crate::store::find::end_of_data;
-use crate::store::{ReadError, Store, StorePath};
+use crate::format::index::{ABORTED_TXN, AbortedTxn, OFFSET_ENTRY, TIME_ENTRY, aborted_txn};
+use crate::format::layout;
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::field_names;
+use storescope_bytes::store::find::end_of_data;
+use storescope_bytes::store::{ReadError, Store, StorePath};
 
 /// The kind of an index file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

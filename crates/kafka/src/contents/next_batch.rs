@@ -4,14 +4,14 @@
 //! checksum of a range is therefore derived from the prefix checksums at its two ends, so each byte
 //! is read once however many candidates cover it.
 
-use crate::decode::num::{long_of, pos_of, u64_of, usize_of};
-use crate::kafka::format::batch;
-use crate::kafka::startup::BrokerException;
-use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
-use crate::kafka::startup::parallel_crc::has_consistent_header;
-use crate::store::find::search;
-use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
+use crate::format::batch;
+use crate::startup::BrokerException;
+use crate::startup::batches::{BatchReader, LocatedBatchHeader};
+use crate::startup::parallel_crc::has_consistent_header;
 use std::ops::Range;
+use storescope_bytes::decode::num::{long_of, pos_of, u64_of, usize_of};
+use storescope_bytes::store::find::search;
+use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, StorePath};
 
 /// A candidate that claims to be larger must have consistent fields before its checksum is
 /// computed. Damaged bytes often claim a length near that of the file, and checking such a

@@ -2,15 +2,15 @@
 //! records, KRaft metadata and control records.
 
 use super::walk::none_if_thrown;
-use crate::decode::num::{long_len, u64_of};
-use crate::decode::{FieldRow, FieldTree, Value};
-use crate::kafka::format::batch::{CODEC_MASK, CONTROL, HEADER, HEADER_U64};
-use crate::kafka::format::layout;
-use crate::kafka::format::record::{DecodedRecords, Record};
-use crate::kafka::format::varint::varint;
-use crate::kafka::format::{group_record, metadata_record};
-use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
-use crate::store::{ReadError, StorePath};
+use crate::format::batch::{CODEC_MASK, CONTROL, HEADER, HEADER_U64};
+use crate::format::layout;
+use crate::format::record::{DecodedRecords, Record};
+use crate::format::varint::varint;
+use crate::format::{group_record, metadata_record};
+use crate::startup::batches::{BatchReader, LocatedBatchHeader};
+use storescope_bytes::decode::num::{long_len, u64_of};
+use storescope_bytes::decode::{FieldRow, FieldTree, Value};
+use storescope_bytes::store::{ReadError, StorePath};
 
 /// The maximum number of records shown for one batch, which can hold thousands. The rest are only
 /// counted.

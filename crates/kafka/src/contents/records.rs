@@ -2,7 +2,7 @@
 //! read as the selected release reads them, and compressed batches and legacy wrappers are
 //! decompressed. After damage, reading continues at the next intact batch.
 //!
-//! [`super::dump`] exports the same records as JSON lines, and [`crate::contents::filter`] selects
+//! [`super::dump`] exports the same records as JSON lines, and [`storescope_model::contents::filter`] selects
 //! rows.
 
 use super::anchor::indexed_batch_start;
@@ -12,26 +12,26 @@ use super::walk::{
     SegmentFile, SegmentItem, batch_compression_codec, decode_batch_records, list_segment_files,
     none_if_thrown, record_locations, records_with_locations,
 };
-use crate::broker::RecoveryOptions;
-use crate::contents::filter::{Filter, RecordBytes};
-use crate::contents::rows::{
+use crate::format::batch::{CONTROL, NO_PRODUCER_EPOCH, NO_PRODUCER_ID, TRANSACTIONAL};
+use crate::format::layout;
+use crate::format::layout::DirSuffix;
+use crate::format::record::{DecodedRecords, Record};
+use crate::startup::BrokerException;
+use crate::startup::axis::SegmentDiagramLayout;
+use crate::startup::batches::{BatchReader, LocatedBatchHeader};
+use storescope_bytes::decode::num::{long_len, long_of, u64_of};
+use storescope_bytes::decode::{FieldRow, FieldTree, Value, hex, java};
+use storescope_bytes::store::find::end_of_data;
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_model::Location;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::contents::filter::{Filter, RecordBytes};
+use storescope_model::contents::rows::{
     Batch, BatchRecord, Explanation, InternalRecord, LogScanProgress, MessageDetails, MessageRow,
     PayloadPart, RecoveredLogState, RowContent, ScanPosition, TextPrefix,
 };
-use crate::decode::num::{long_len, long_of, u64_of};
-use crate::decode::{FieldRow, FieldTree, Value, hex, java};
-use crate::facts;
-use crate::kafka::format::batch::{CONTROL, NO_PRODUCER_EPOCH, NO_PRODUCER_ID, TRANSACTIONAL};
-use crate::kafka::format::layout;
-use crate::kafka::format::layout::DirSuffix;
-use crate::kafka::format::record::{DecodedRecords, Record};
-use crate::kafka::startup::BrokerException;
-use crate::kafka::startup::axis::SegmentDiagramLayout;
-use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
-use crate::model::Location;
-use crate::model::result::outcome::LARGE_LOG_BYTES;
-use crate::store::find::end_of_data;
-use crate::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_model::facts;
+use storescope_model::result::outcome::LARGE_LOG_BYTES;
 
 /// Passes the rows that match `filter` to `on_match`, beginning at `from`. Stops after about
 /// `budget` bytes or when `on_match` returns false. `on_match` receives the position of the row's

@@ -6,18 +6,18 @@ use super::index_file::{IndexEntry, IndexFileKind, written_entry_count};
 use super::walk::{
     SegmentFile, list_segment_files, next_batch_ignoring_size_limit, none_if_thrown,
 };
-use crate::broker::RecoveryOptions;
-use crate::contents::rows::{Explanation, RecoveredLogState, RowFate, TargetMessage};
-use crate::decode::num::{long_of, pos_of};
-use crate::facts;
-use crate::kafka::format::index::OFFSET_ENTRY;
-use crate::kafka::format::layout;
-use crate::kafka::startup::axis::SegmentDiagramLayout;
-use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
-use crate::model::Location;
-use crate::model::replay::trace::StoreSnapshotPoint;
-use crate::store::{ReadError, Store, StorePath};
+use crate::format::index::OFFSET_ENTRY;
+use crate::format::layout;
+use crate::startup::axis::SegmentDiagramLayout;
+use crate::startup::batches::{BatchReader, LocatedBatchHeader};
 use std::collections::BTreeMap;
+use storescope_bytes::decode::num::{long_of, pos_of};
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::Location;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::contents::rows::{Explanation, RecoveredLogState, RowFate, TargetMessage};
+use storescope_model::facts;
+use storescope_model::replay::trace::StoreSnapshotPoint;
 
 /// The size of an offset index entry as an array length: a relative offset and a position.
 const OFFSET_ENTRY_LEN: usize = 2 * size_of::<i32>();

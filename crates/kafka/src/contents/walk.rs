@@ -1,27 +1,27 @@
 //! Iterates over the segments of a directory, their batches, and each batch's records with their
 //! locations. After damage, iteration continues at the next intact batch.
 //!
-//! `crate::kafka::startup::segment` reproduces how a starting broker reads segments.
+//! `crate::startup::segment` reproduces how a starting broker reads segments.
 
 use super::next_batch::IntactBatchFinder;
 use super::record_fields;
-use crate::broker::RecoveryOptions;
-use crate::kafka::format::batch::CODEC_MASK;
-use crate::kafka::format::compression::Codec;
-use crate::kafka::format::layout;
-use crate::kafka::format::layout::DirSuffix;
-use crate::kafka::format::record::{DecodedRecords, Record, RecordError};
-use crate::kafka::release::SegmentReadMode;
-use crate::kafka::startup::BrokerException;
-use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
-use crate::kafka::{options, release, rules};
-use crate::model::Location;
-use crate::store::find::end_of_data;
-use crate::store::{ReadAt, ReadError, Store, StorePath};
+use crate::format::batch::CODEC_MASK;
+use crate::format::compression::Codec;
+use crate::format::layout;
+use crate::format::layout::DirSuffix;
+use crate::format::record::{DecodedRecords, Record, RecordError};
+use crate::release::SegmentReadMode;
+use crate::startup::BrokerException;
+use crate::startup::batches::{BatchReader, LocatedBatchHeader};
+use crate::{options, release, rules};
 use std::rc::Rc;
+use storescope_bytes::store::find::end_of_data;
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_model::Location;
+use storescope_model::broker::RecoveryOptions;
 
-pub(crate) use crate::kafka::startup::batches::legacy_message;
-pub(crate) use crate::kafka::startup::none_if_thrown;
+pub(crate) use crate::startup::batches::legacy_message;
+pub(crate) use crate::startup::none_if_thrown;
 
 /// A segment file, with the read mode of the selected release.
 pub(crate) struct SegmentFile<'s> {

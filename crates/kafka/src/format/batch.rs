@@ -19,7 +19,7 @@
 //!
 //! The checksum covers neither the offset, the length, the leader epoch nor the magic.
 
-use crate::decode::{Fields, Value, num};
+use storescope_bytes::decode::{Fields, Value, num};
 
 /// The size of the offset and length fields, which begin a batch in every format.
 pub const LOG_OVERHEAD: u64 = 12;
@@ -295,7 +295,7 @@ pub const DELETE_HORIZON: i16 = 0x40;
 
 /// Computes the checksum of a complete v2 batch.
 pub fn computed_crc(batch: &[u8]) -> u32 {
-    crate::decode::crc::crc32c(batch.get(21..).unwrap_or(&[]))
+    storescope_bytes::decode::crc::crc32c(batch.get(21..).unwrap_or(&[]))
 }
 
 /// Formats attribute bits for display, such as `0x0011, gzip, transactional`.

@@ -7,8 +7,8 @@
 //! | `leader-epoch-checkpoint` | epoch startOffset |
 //! | `partition.metadata` | `version: 0`, `topic_id: …` in base64 |
 
-use crate::decode::java;
 use std::fmt::Display;
+use storescope_bytes::decode::java;
 
 /// The reason why a text file is malformed.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -8,12 +8,12 @@
 //! | lz4 | an lz4 frame of independent blocks; v0 messages have a wrong header checksum, which is not verified |
 //! | zstd | RFC 8878 frames; v2 only |
 
-use crate::decode::num;
 use miniz_oxide::inflate::TINFLStatus;
 use miniz_oxide::inflate::core::inflate_flags::TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF;
 use miniz_oxide::inflate::core::{DecompressorOxide, decompress};
 use std::io::Read;
 use std::ops::RangeInclusive;
+use storescope_bytes::decode::num;
 
 /// A compression codec of Kafka.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -8,8 +8,8 @@
 //! decoded.
 
 use super::schema::{self, Field, FieldType, Members, Version};
-use crate::decode::num::u64_of;
-use crate::decode::{Cursor, Value};
+use storescope_bytes::decode::num::u64_of;
+use storescope_bytes::decode::{Cursor, Value};
 
 /// A decoded record of `__consumer_offsets`.
 #[derive(Clone, Debug, PartialEq)]

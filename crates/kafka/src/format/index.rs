@@ -7,8 +7,8 @@
 //! | `.timeindex` | 8 timestamp, 4 relativeOffset |
 //! | `.txnindex` | 2 version, 8 producerId, 8 firstOffset, 8 lastOffset, 8 lastStableOffset; not mapped |
 
-use crate::decode::field_names;
-use crate::decode::{Cursor, CursorError, Fields, Value};
+use storescope_bytes::decode::field_names;
+use storescope_bytes::decode::{Cursor, CursorError, Fields, Value};
 
 /// The size of an offset index entry.
 pub const OFFSET_ENTRY: u64 = 8;

@@ -1,8 +1,8 @@
 //! The names of the files and folders in a log directory, and how to parse them.
 
-use crate::decode::java;
-use crate::model::ids::file_roles;
-use crate::store::StorePath;
+use storescope_bytes::decode::java;
+use storescope_bytes::store::StorePath;
+use storescope_model::ids::file_roles;
 
 pub(crate) const CLEAN_SHUTDOWN_FILE: &str = ".kafka_cleanshutdown";
 pub(crate) const RECOVERY_POINTS: &str = "recovery-point-offset-checkpoint";
@@ -224,7 +224,7 @@ pub(crate) fn parse_deleted_dir_to_first_dot(name: &str) -> Option<PartitionDirN
 }
 
 /// Returns the kind of a file, such as `"segment"` or `"checkpoint"`, from its path in the log
-/// directory. The result is stored in [`crate::model::result::outcome::FileFate::role`].
+/// directory. The result is stored in [`storescope_model::result::outcome::FileFate::role`].
 pub(crate) fn file_role(path: &StorePath) -> &'static str {
     let name = path.name();
     if path.parent().as_str().is_empty() {

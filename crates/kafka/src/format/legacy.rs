@@ -18,8 +18,8 @@ use super::compression::{
     Codec, CodecChecks, GZIP_TRUNCATED, SnappyHeaderCheck, decompress_stream,
 };
 use super::record::{self, DecodedRecords, Record, RecordError};
-use crate::decode::field_names;
-use crate::decode::{Cursor, CursorError, Fields, Value, num};
+use storescope_bytes::decode::field_names;
+use storescope_bytes::decode::{Cursor, CursorError, Fields, Value, num};
 
 /// The smallest value of the size field, that of a v0 message without key and value.
 pub const MIN_MESSAGE_SIZE: i32 = 14;

@@ -10,7 +10,7 @@
 //! KRaft preview in 2.8 encoded some of these records differently.
 
 use super::schema::{self, Field, FieldType, Members, Version};
-use crate::decode::{Cursor, CursorError, Value};
+use storescope_bytes::decode::{Cursor, CursorError, Value};
 
 /// A decoded record of the metadata log or of a control batch.
 #[derive(Clone, Debug, PartialEq)]

@@ -14,7 +14,7 @@ use super::compression::{
     Codec, CodecChecks, TOO_LARGE, ZstdTrailingBytesHandling, decompress_stream,
 };
 use super::varint::{VarintError, varint, varlong};
-use crate::decode::{Cursor, num};
+use storescope_bytes::decode::{Cursor, num};
 
 /// A decoded record of a v2 batch, or a v0 or v1 message.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

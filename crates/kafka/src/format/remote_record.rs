@@ -7,8 +7,8 @@
 //! `RemoteLogSegmentState`.
 
 use super::schema::{self, Field, FieldType, Members, SchemaValue, Version};
-use crate::decode::Cursor;
 use std::ops::Range;
+use storescope_bytes::decode::Cursor;
 
 const FRAME_VERSION: usize = 1;
 const SEGMENT_TYPE: usize = 0;
@@ -120,7 +120,7 @@ fn contents(members: &Members) -> Option<RemoteContents> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::edit::HexBytes;
+    use storescope_model::edit::HexBytes;
 
     fn decode(hex: &str) -> RemoteRecord {
         let bytes: HexBytes = serde_json::from_value(hex.into()).unwrap();

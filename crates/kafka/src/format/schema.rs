@@ -9,8 +9,8 @@
 //! Each message type has its own first flexible version (see [`Version`]). The schemas themselves
 //! are in the modules of their records.
 
-use crate::decode::num::u64_of;
-use crate::decode::{Cursor, CursorError, Value};
+use storescope_bytes::decode::num::u64_of;
+use storescope_bytes::decode::{Cursor, CursorError, Value};
 
 /// A decoded value, which may contain nested values.
 #[derive(Clone, Debug, PartialEq)]

@@ -8,7 +8,7 @@
 //! `RecordState`.
 
 use super::schema::{self, Field, FieldType, Version};
-use crate::decode::Cursor;
+use storescope_bytes::decode::Cursor;
 
 const SNAPSHOT_TYPE: i16 = 0;
 const UPDATE_TYPE: i16 = 1;
@@ -163,7 +163,7 @@ pub(crate) fn decode_initialized_partitions(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::edit::HexBytes;
+    use storescope_model::edit::HexBytes;
 
     const KEY_AFTER_TYPE: &str = "0007776f726b6572730000000000000001000000000000000200000003";
 

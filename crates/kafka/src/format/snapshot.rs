@@ -7,8 +7,8 @@
 //! | 6 | 4 | count | entries that follow |
 //! | | 46 each | producerId 8, epoch 2, lastSequence 4, lastOffset 8, offsetDelta 4, timestamp 8, coordinatorEpoch 4, currentTxnFirstOffset 8 | |
 
-use crate::decode::field_names;
-use crate::decode::{Cursor, CursorError, Fields, Value, num};
+use storescope_bytes::decode::field_names;
+use storescope_bytes::decode::{Cursor, CursorError, Fields, Value, num};
 
 /// The reason why a snapshot is corrupt. The broker deletes such a file and loads the previous
 /// snapshot.

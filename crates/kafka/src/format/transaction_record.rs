@@ -15,7 +15,7 @@
 //! Source: `TransactionLogValue.json`, `TransactionState`.
 
 use super::schema::{self, Field, FieldType, Version};
-use crate::decode::Cursor;
+use storescope_bytes::decode::Cursor;
 
 const KEY: &[Field] = &[Field::new("id", FieldType::Text)];
 const TOPIC: &[Field] = &[

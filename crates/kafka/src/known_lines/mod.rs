@@ -18,12 +18,12 @@ mod wrappers;
 
 use super::ids;
 use super::startup::server_log;
-use crate::model::Fact;
-use crate::server_log::RecoveryLogMarkers;
-use crate::server_log::catalog::Impact::{Launch, Ready, Recovered, Routine, Underway};
-use crate::server_log::catalog::{KnownLine, KnownLines, LogCatalog};
-use crate::server_log::host::{self, HostIds};
-use crate::server_log::launch;
+use storescope_model::Fact;
+use storescope_model::server_log::RecoveryLogMarkers;
+use storescope_model::server_log::catalog::Impact::{Launch, Ready, Recovered, Routine, Underway};
+use storescope_model::server_log::catalog::{KnownLine, KnownLines, LogCatalog};
+use storescope_model::server_log::host::{self, HostIds};
+use storescope_model::server_log::launch;
 
 /// The ids of two failures whose cause can be checked in the files.
 pub(super) const LINE_DIRECTORY_COPIED: &str = "k-directory-copied";

@@ -1,8 +1,8 @@
 //! The errors of Kafka's protocol, by their names in `Errors.java` and as clients report them.
 
-use crate::server_log::catalog::Impact::Harmless;
-use crate::server_log::catalog::{KnownLine, OTHER};
-use crate::server_log::host::unrelated;
+use storescope_model::server_log::catalog::Impact::Harmless;
+use storescope_model::server_log::catalog::{KnownLine, OTHER};
+use storescope_model::server_log::host::unrelated;
 
 pub(super) fn lines() -> Vec<KnownLine> {
     let groups = [

@@ -1,11 +1,11 @@
 //! The lines about the metadata log, replication, compaction and corrupt batches.
 
 use super::{CHECKPOINTS, METADATA_FILES};
-use crate::kafka::ids;
-use crate::model::ids::samples;
-use crate::server_log::catalog::Impact::{Context, Degrades, Fails, Harms, Waits};
-use crate::server_log::catalog::{KnownLine, LineContext};
-use crate::server_log::host::{note, unrelated};
+use crate::ids;
+use storescope_model::ids::samples;
+use storescope_model::server_log::catalog::Impact::{Context, Degrades, Fails, Harms, Waits};
+use storescope_model::server_log::catalog::{KnownLine, LineContext};
+use storescope_model::server_log::host::{note, unrelated};
 
 /// The id of the line with which a follower announces a truncation.
 const TRUNCATING: &str = "k-truncating";

@@ -1,14 +1,14 @@
 //! The lines about settings, identities, checkpoints and the recovery of partitions.
 
 use super::{CHECKPOINTS, METADATA_FILES};
-use crate::kafka::startup::server_log::{self, templates_of_rule};
-use crate::kafka::{ids, rules};
-use crate::model::finding::MIXED_OWNERS;
-use crate::model::ids::samples;
-use crate::model::{self, Rule};
-use crate::server_log::catalog::Impact::{Context, Fails, Harmless, Harms};
-use crate::server_log::catalog::KnownLine;
-use crate::server_log::host::{host_error, note};
+use crate::startup::server_log::{self, templates_of_rule};
+use crate::{ids, rules};
+use storescope_model::Rule;
+use storescope_model::finding::MIXED_OWNERS;
+use storescope_model::ids::samples;
+use storescope_model::server_log::catalog::Impact::{Context, Fails, Harmless, Harms};
+use storescope_model::server_log::catalog::KnownLine;
+use storescope_model::server_log::host::{host_error, note};
 
 const CONFIG_FILES: &[&str] = &["server.properties"];
 const IDENTITY_FILES: &[&str] = &["meta.properties", "server.properties"];
@@ -74,7 +74,7 @@ fn directory_lines() -> Vec<KnownLine> {
             ]),
         Fails
             .text("interrupted")
-            .id(model::ids::RECOVERY_INTERRUPTED)
+            .id(storescope_model::ids::RECOVERY_INTERRUPTED)
             .cure("interrupted")
             .matching(&["Kafka server is still starting up, cannot shut down"]),
     ]
@@ -120,10 +120,10 @@ fn setting_lines() -> Vec<KnownLine> {
     let setting = |id| Fails.text(id).cure("setting").needs(CONFIG_FILES);
     vec![
         // Backslashes in a log are read as slashes.
-        setting(model::ids::SETTING_ESCAPE)
+        setting(storescope_model::ids::SETTING_ESCAPE)
             .generic()
             .matching(&["Malformed /uxxxx encoding"]),
-        setting(model::ids::SETTING_INVALID)
+        setting(storescope_model::ids::SETTING_INVALID)
             .add_text("setting-value")
             .matching(&[
                 "ConfigException: Invalid value {value} for configuration {key}:",
@@ -141,7 +141,7 @@ fn setting_lines() -> Vec<KnownLine> {
             .needs(&["__cluster_metadata-0", "server.properties"])
             .matching(&["Configured voter set: * is different from"]),
         setting("k-listeners")
-            .id(model::ids::SETTING_UNMET)
+            .id(storescope_model::ids::SETTING_UNMET)
             .matching(&[
                 "No security protocol defined for listener",
                 "Error creating broker listeners from",
@@ -173,7 +173,7 @@ fn setting_lines() -> Vec<KnownLine> {
             "No serviceName defined in either JAAS or Kafka config",
         ]),
         // This line for any exception in `KafkaConfig` comes last.
-        setting(model::ids::SETTING_UNMET).matching(&[
+        setting(storescope_model::ids::SETTING_UNMET).matching(&[
             "Exception: && KafkaConfig.validateValues(",
             "Exception: && KafkaConfig.<init>(",
             "kafka.common.config.ConfigException",

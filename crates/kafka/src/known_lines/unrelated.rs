@@ -1,8 +1,8 @@
 //! The harmless lines, and the names that show the broker.
 
-use crate::server_log::catalog::Impact::{Context, Harmless, Name, Waits};
-use crate::server_log::catalog::{KnownLine, OTHER};
-use crate::server_log::host::note;
+use storescope_model::server_log::catalog::Impact::{Context, Harmless, Name, Waits};
+use storescope_model::server_log::catalog::{KnownLine, OTHER};
+use storescope_model::server_log::host::note;
 
 /// The id of the line with which a follower begins to wait for a new leader.
 const FENCED: &str = "k-fenced";

@@ -1,7 +1,7 @@
 //! The lines that say what failed, but not why. Their exception, or an earlier line, has the cause.
 
-use crate::server_log::catalog::Impact::{Exit, Symptom, Wrapper};
-use crate::server_log::catalog::{KnownLine, UNKNOWN};
+use storescope_model::server_log::catalog::Impact::{Exit, Symptom, Wrapper};
+use storescope_model::server_log::catalog::{KnownLine, UNKNOWN};
 
 /// Returns the consequences of a log directory's failure, and of a failed startup.
 pub(super) fn symptoms() -> Vec<KnownLine> {

@@ -6,17 +6,17 @@
 //! 4.1, 4.4).
 
 use super::cluster::startup_refusal_finding;
-use crate::facts;
-use crate::kafka::format::layout;
-use crate::kafka::format::metadata_record::{self, MetadataRecord};
-use crate::kafka::format::record::Record;
-use crate::kafka::format::schema;
-use crate::kafka::ids;
-use crate::kafka::release::Release;
-use crate::kafka::startup::batches::BatchReader;
-use crate::kafka::startup::{BrokerException, StartupResult};
-use crate::model::Finding;
-use crate::store::{ReadAt, ReadError, Store, StorePath};
+use crate::format::layout;
+use crate::format::metadata_record::{self, MetadataRecord};
+use crate::format::record::Record;
+use crate::format::schema;
+use crate::ids;
+use crate::release::Release;
+use crate::startup::batches::BatchReader;
+use crate::startup::{BrokerException, StartupResult};
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_model::Finding;
+use storescope_model::facts;
 
 /// The reason why a broker rejects `bootstrap.checkpoint`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

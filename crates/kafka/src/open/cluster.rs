@@ -1,12 +1,12 @@
 //! Identifies the cluster and node of a log directory from `meta.properties`. A broker compares
 //! these files across all its `log.dirs` before it loads any log.
 
-use crate::facts;
-use crate::kafka::format::layout::{self, META_PROPERTIES};
-use crate::kafka::ids;
-use crate::kafka::startup::batches::read_small_file;
-use crate::model::{Facts, Finding, Location};
-use crate::store::{Store, StorePath};
+use crate::format::layout::{self, META_PROPERTIES};
+use crate::ids;
+use crate::startup::batches::read_small_file;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::facts;
+use storescope_model::{Facts, Finding, Location};
 
 /// Reports a log directory in the input whose cluster id differs from that of `folder`. A broker
 /// that has both directories does not start. `is_considered` selects the `meta.properties` files to

@@ -5,17 +5,17 @@
 //! controllers before it loads its logs. Source: `MetadataLoader`, `MetadataBatchLoader`,
 //! `MetadataDelta#replay`.
 
-use crate::decode::num::u64_of;
-use crate::kafka::contents::next_batch::IntactBatchFinder;
-use crate::kafka::format::layout::{self, SnapshotState};
-use crate::kafka::format::metadata_record::{self, MetadataRecord};
-use crate::kafka::format::record::{DecodedRecords, Record};
-use crate::kafka::format::schema::{self, Members, SchemaValue};
-use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
-use crate::kafka::startup::{BrokerException, StartupResult};
-use crate::model::Location;
-use crate::store::{ReadError, Store, StorePath};
+use crate::contents::next_batch::IntactBatchFinder;
+use crate::format::layout::{self, SnapshotState};
+use crate::format::metadata_record::{self, MetadataRecord};
+use crate::format::record::{DecodedRecords, Record};
+use crate::format::schema::{self, Members, SchemaValue};
+use crate::startup::batches::{BatchReader, LocatedBatchHeader};
+use crate::startup::{BrokerException, StartupResult};
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::decode::num::u64_of;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::Location;
 
 /// The cluster metadata that results from replaying the local metadata log.
 #[derive(Clone, Debug, Default)]

@@ -7,19 +7,19 @@
 
 use super::cluster::is_zookeeper_directory;
 use super::cluster_image::ClusterImage;
-use crate::facts;
-use crate::kafka::format::layout;
-use crate::kafka::format::quorum_state::QuorumState;
-use crate::kafka::ids;
-use crate::kafka::release::{Release, SupportedRelease};
-use crate::kafka::startup::batches::{BatchReader, read_small_file};
-use crate::model::versions::release::VersionSource;
-use crate::model::versions::release::{
+use crate::format::layout;
+use crate::format::quorum_state::QuorumState;
+use crate::ids;
+use crate::release::{Release, SupportedRelease};
+use crate::startup::batches::{BatchReader, read_small_file};
+use std::rc::Rc;
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_model::facts;
+use storescope_model::versions::release::VersionSource;
+use storescope_model::versions::release::{
     DetectedVersion, ReleaseRuleSet as _, VersionBound, VersionHint,
 };
-use crate::model::{Finding, Location, Severity};
-use crate::store::{ReadAt, ReadError, Store, StorePath};
-use std::rc::Rc;
+use storescope_model::{Finding, Location, Severity};
 
 /// The number of batches that are examined in each partition's last segment.
 const BATCHES_TO_EXAMINE: usize = 20;
@@ -196,7 +196,7 @@ fn add_format_evidence(store: &Store, hints: &mut Vec<VersionHint>) -> Result<()
         for _ in 0..BATCHES_TO_EXAMINE {
             let batch = match batches.next() {
                 Ok(Some(batch)) => batch,
-                Err(crate::kafka::startup::BrokerException::Read(error)) => return Err(error),
+                Err(crate::startup::BrokerException::Read(error)) => return Err(error),
                 Ok(None) | Err(_) => break,
             };
             let (line, id) = match batch.magic {

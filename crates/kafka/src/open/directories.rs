@@ -6,17 +6,17 @@
 //! alone. A corrupt checkpoint does that, so the joined store has it in place of the merged one.
 
 use super::cluster::{has_partitions, read_node_id_text, read_property};
-use crate::broker::RecoveryOptions;
-use crate::facts;
-use crate::kafka::format::checkpoint;
-use crate::kafka::format::layout::{self, DirSuffix, META_PROPERTIES};
-use crate::kafka::ids;
-use crate::kafka::options::file::split_list;
-use crate::kafka::startup::batches::read_small_file;
-use crate::model::{Fact, Finding, Severity};
-use crate::store::{ReadAt, Store, StorePath};
+use crate::format::checkpoint;
+use crate::format::layout::{self, DirSuffix, META_PROPERTIES};
+use crate::ids;
+use crate::options::file::split_list;
+use crate::startup::batches::read_small_file;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
+use storescope_bytes::store::{ReadAt, Store, StorePath};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::facts;
+use storescope_model::{Fact, Finding, Severity};
 
 /// The files of which every log directory has its own, and which a joined store merges.
 pub(crate) const CHECKPOINTS: [&str; 4] = [

@@ -1,13 +1,13 @@
 //! Which permissions Kafka needs in a log directory. Any failed access takes the directory offline.
 
-use crate::broker::{RequiredAccessLookup, RequiredFileAccess};
-use crate::kafka::format::layout;
-use crate::kafka::release::{IndexMmapTiming, ReleaseBehavior};
-use crate::kafka::startup::batches::read_small_file;
-use crate::kafka::startup::log_dir::parse_offset_checkpoint;
-use crate::model::ids::file_roles;
-use crate::store::{Store, StorePath};
+use crate::format::layout;
+use crate::release::{IndexMmapTiming, ReleaseBehavior};
+use crate::startup::batches::read_small_file;
+use crate::startup::log_dir::parse_offset_checkpoint;
 use std::collections::BTreeMap;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::broker::{RequiredAccessLookup, RequiredFileAccess};
+use storescope_model::ids::file_roles;
 
 /// The name endings of files that need no write permission, because the broker only reads them or
 /// replaces them by a rename.
@@ -21,7 +21,7 @@ const READ_ONLY_ENDINGS: [&str; 6] = [
 ];
 
 /// Returns a function that tells which access (read, write or none) the broker needs to each path
-/// of a log directory. See [`crate::broker::Broker::file_uses`].
+/// of a log directory. See [`storescope_model::broker::Broker::file_uses`].
 pub(crate) fn file_access_classifier<'s>(
     store: &'s Store,
     policy: &ReleaseBehavior,

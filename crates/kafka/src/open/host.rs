@@ -2,13 +2,13 @@
 
 use super::cluster::{is_kraft_meta_properties, read_node_id};
 use super::preflight::runs_kraft;
-use crate::broker::RecoveryOptions;
-use crate::facts;
-use crate::kafka::format::layout::{self, META_PROPERTIES};
-use crate::kafka::{ids, topics};
-use crate::model::{Fact, Finding};
-use crate::store::host::{HostDirectory, MisplacedLog};
-use crate::store::{Store, StorePath};
+use crate::format::layout::{self, META_PROPERTIES};
+use crate::{ids, topics};
+use storescope_bytes::store::host::{HostDirectory, MisplacedLog};
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::facts;
+use storescope_model::{Fact, Finding};
 
 /// Yields the directories that are absent, or that have no file except a lock.
 fn unused_directories(store: &Store) -> impl Iterator<Item = &HostDirectory> {

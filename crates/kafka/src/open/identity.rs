@@ -2,11 +2,11 @@
 
 use super::cluster::{has_partitions, read_property};
 use super::server_properties::DIRECTORY_KEYS;
-use crate::broker::identity::{DirectoryEvidence, SettingsEvidence};
-use crate::kafka::format::layout::{self, DirSuffix, META_PROPERTIES};
-use crate::kafka::options::file::has_process_roles;
-use crate::store::{Store, StorePath};
+use crate::format::layout::{self, DirSuffix, META_PROPERTIES};
+use crate::options::file::has_process_roles;
 use std::collections::BTreeMap;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::broker::identity::{DirectoryEvidence, SettingsEvidence};
 
 const ID_KEYS: [&str; 2] = ["node.id", "broker.id"];
 

@@ -5,22 +5,22 @@
 //! `MetaPropertiesEnsemble#verify` (3.9, 4.4).
 
 use super::cluster::{self, startup_refusal_finding};
-use crate::broker::RecoveryOptions;
-use crate::decode::java;
-use crate::decode::properties::properties;
-use crate::decode::text::is_utf16;
-use crate::facts;
-use crate::kafka::format::layout::{self, METADATA_DIR};
-use crate::kafka::ids;
-use crate::kafka::options::file::has_process_roles;
-use crate::kafka::startup::batches::read_small_file;
-use crate::model::Finding;
+use crate::format::layout::{self, METADATA_DIR};
+use crate::ids;
+use crate::options::file::has_process_roles;
+use crate::startup::batches::read_small_file;
 use std::collections::BTreeSet;
+use storescope_bytes::decode::java;
+use storescope_bytes::decode::properties::properties;
+use storescope_bytes::decode::text::is_utf16;
+use storescope_model::Finding;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::facts;
 
-use crate::store::{Store, StorePath};
 use base64::Engine;
 use base64::alphabet::URL_SAFE;
 use base64::engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig};
+use storescope_bytes::store::{Store, StorePath};
 
 /// The inputs for validating the `meta.properties` of one log directory.
 #[derive(Clone, Copy)]
@@ -347,7 +347,7 @@ mod tests {
 
     #[test]
     fn a_failed_read_is_not_a_missing_file() {
-        use crate::store::{ReadAt, ReadError};
+        use storescope_bytes::store::{ReadAt, ReadError};
         struct FailingFile;
         impl ReadAt for FailingFile {
             fn size(&self) -> u64 {

@@ -1,10 +1,10 @@
 //! Reads Kafka's version from the name of its jar, and its directories from its settings.
 
-use crate::broker::{Logging, RecoveryOptions};
-use crate::decode::java::trim;
-use crate::kafka::options::file::{ZOOKEEPER, has_process_roles};
-use crate::kafka::release::Release;
-use crate::store::host::{DirectoryRole, HostDirectory};
+use crate::options::file::{ZOOKEEPER, has_process_roles};
+use crate::release::Release;
+use storescope_bytes::decode::java::trim;
+use storescope_bytes::store::host::{DirectoryRole, HostDirectory};
+use storescope_model::broker::{Logging, RecoveryOptions};
 
 /// The default of `log.dir`.
 const DEFAULT_DIRECTORY: &str = "/tmp/kafka-logs";

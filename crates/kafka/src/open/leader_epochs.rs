@@ -1,8 +1,8 @@
 //! Reads a partition's `leader-epoch-checkpoint` as evidence about its log.
 
-use crate::kafka::format::{checkpoint, layout};
-use crate::kafka::startup::batches::read_small_file;
-use crate::store::{ReadError, Store, StorePath};
+use crate::format::{checkpoint, layout};
+use crate::startup::batches::read_small_file;
+use storescope_bytes::store::{ReadError, Store, StorePath};
 
 /// Returns each leader epoch with its first offset. A corrupt file has none, and the simulated
 /// startup reports it.

@@ -1,15 +1,15 @@
 //! Builds a log directory around segments that were provided without one: a partition folder under
 //! any name, or single files.
 
-use crate::decode::num::usize_of;
-use crate::facts;
-use crate::kafka::format::batch::{self, BatchHeader};
-use crate::kafka::format::layout;
-use crate::kafka::format::legacy::LegacyMessage;
-use crate::kafka::ids;
-use crate::model::{Fact, Finding, Severity};
-use crate::store::stripes::MAX_RECORD_BYTES;
-use crate::store::{ReadAt, ReadWindow, Store, StorePath};
+use crate::format::batch::{self, BatchHeader};
+use crate::format::layout;
+use crate::format::legacy::LegacyMessage;
+use crate::ids;
+use storescope_bytes::decode::num::usize_of;
+use storescope_bytes::store::stripes::MAX_RECORD_BYTES;
+use storescope_bytes::store::{ReadAt, ReadWindow, Store, StorePath};
+use storescope_model::facts;
+use storescope_model::{Fact, Finding, Severity};
 
 /// The folder for segments whose partition is not known.
 const UNKNOWN_PARTITION: &str = "unknown-0";

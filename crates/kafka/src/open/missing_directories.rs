@@ -3,14 +3,14 @@
 
 use super::cluster::{is_kraft_meta_properties, read_node_id, read_property};
 use super::cluster_image::ClusterImage;
-use crate::broker::RecoveryOptions;
-use crate::facts;
-use crate::kafka::format::layout::{self, DirSuffix, META_PROPERTIES};
-use crate::kafka::ids;
-use crate::kafka::options::file::split_list;
-use crate::model::{Fact, Finding, Severity};
-use crate::store::{Store, StorePath};
+use crate::format::layout::{self, DirSuffix, META_PROPERTIES};
+use crate::ids;
+use crate::options::file::split_list;
 use std::collections::BTreeSet;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::facts;
+use storescope_model::{Fact, Finding, Severity};
 
 /// The start of the directory ids that Kafka reserves for "unassigned", "lost" and "migrating".
 const RESERVED_ID_PREFIX: &str = "AAAAAAAAAAAAAAAAAAAA";

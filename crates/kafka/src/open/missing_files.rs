@@ -1,10 +1,10 @@
 //! Detects top-level files of a log directory that were left out when it was copied.
 
-use crate::facts;
-use crate::kafka::format::layout;
-use crate::kafka::ids;
-use crate::model::{Finding, Severity};
-use crate::store::{Store, StorePath};
+use crate::format::layout;
+use crate::ids;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::facts;
+use storescope_model::{Finding, Severity};
 
 /// Returns the paths of the clean shutdown file and the recovery point checkpoint if the input has
 /// only partition folders. A real log directory always has top-level files, so these two were

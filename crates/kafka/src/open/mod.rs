@@ -32,7 +32,7 @@ pub(crate) mod file_use;
 pub(crate) mod host;
 pub(crate) mod identity;
 pub mod ids;
-pub(crate) mod installation;
+pub mod installation;
 pub(crate) mod leader_epochs;
 pub(crate) mod loose;
 pub(crate) mod missing_directories;
@@ -44,7 +44,7 @@ pub mod server_properties;
 pub(crate) mod settings_forms;
 
 use super::format::layout::{self, DirSuffix};
-use crate::store::{Store, StorePath};
+use storescope_bytes::store::{Store, StorePath};
 
 /// Returns true if a folder is a Kafka log directory. It must contain a partition folder with a
 /// segment, or any folder together with the clean shutdown file or a checkpoint. A disk without

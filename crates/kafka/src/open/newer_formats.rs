@@ -2,18 +2,18 @@
 //! format.
 
 use super::cluster::is_kraft_meta_properties;
-use crate::broker::RecoveryOptions;
-use crate::kafka::contents::walk::{
+use crate::contents::walk::{
     SegmentFile, SegmentItem, batch_compression_codec, list_segment_files,
 };
-use crate::kafka::format::compression::Codec;
-use crate::kafka::format::layout::{self, DirSuffix};
-use crate::kafka::release::Release;
-use crate::kafka::startup::batches::LocatedBatchHeader;
-use crate::model::Location;
-use crate::model::result::outcome::LARGE_LOG_BYTES;
-use crate::model::versions::newer_format::NewerFormat;
-use crate::store::{ReadError, Store, StorePath};
+use crate::format::compression::Codec;
+use crate::format::layout::{self, DirSuffix};
+use crate::release::Release;
+use crate::startup::batches::LocatedBatchHeader;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::Location;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::result::outcome::LARGE_LOG_BYTES;
+use storescope_model::versions::newer_format::NewerFormat;
 
 /// The last release that changed the format of a batch. It added zstd.
 const NEWEST_BATCH_FORMAT: &str = "2.1";

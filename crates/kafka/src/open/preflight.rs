@@ -10,20 +10,20 @@ use super::cluster::{
 use super::cluster_image::ClusterImage;
 use super::server_properties::{CONTROLLER_LISTENERS, QUORUM_SERVERS};
 use super::settings_forms::HIDDEN_KEY;
-use crate::broker::RecoveryOptions;
-use crate::decode::java;
-use crate::facts;
-use crate::kafka::format::layout;
-use crate::kafka::format::quorum_state::QuorumState;
-use crate::kafka::ids;
-use crate::kafka::options::SETTINGS;
-use crate::kafka::options::constraints::{self, SettingViolation};
-use crate::kafka::options::file::{self, VOTERS, ZOOKEEPER};
-use crate::kafka::release::Release;
-use crate::kafka::startup::batches::read_small_file;
-use crate::model::{Fact, Finding, Location, Scope, Severity};
-use crate::store::{Store, StorePath};
+use crate::format::layout;
+use crate::format::quorum_state::QuorumState;
+use crate::ids;
+use crate::options::SETTINGS;
+use crate::options::constraints::{self, SettingViolation};
+use crate::options::file::{self, VOTERS, ZOOKEEPER};
+use crate::release::Release;
+use crate::startup::batches::read_small_file;
 use std::collections::BTreeSet;
+use storescope_bytes::decode::java;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::facts;
+use storescope_model::{Fact, Finding, Location, Scope, Severity};
 
 const NODE_ID_SETTINGS: [&str; 2] = ["node.id", "broker.id"];
 

@@ -11,19 +11,19 @@ use super::cluster::read_node_id;
 use super::cluster_image::{ClusterImage, PartitionAssignment};
 use super::preflight::{configured_voters, has_role};
 use super::server_properties::{CONTROLLER_LISTENERS, QUORUM_SERVERS};
-use crate::broker::RecoveryOptions;
-use crate::decode::java;
-use crate::facts;
-use crate::kafka::format::layout;
-use crate::kafka::format::quorum_state::QuorumState;
-use crate::kafka::options::REPLICATION_SETTINGS;
-use crate::kafka::options::file::{VOTERS, split_list};
-use crate::kafka::startup::batches::read_small_file;
-use crate::model::ids::node_roles;
-use crate::model::result::basis::{Premise, PremiseState, ROLE_OUTDATED};
-use crate::model::result::effects::ReplicationRole;
-use crate::store::{Store, StorePath};
+use crate::format::layout;
+use crate::format::quorum_state::QuorumState;
+use crate::options::REPLICATION_SETTINGS;
+use crate::options::file::{VOTERS, split_list};
+use crate::startup::batches::read_small_file;
 use std::collections::BTreeMap;
+use storescope_bytes::decode::java;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::facts;
+use storescope_model::ids::node_roles;
+use storescope_model::result::basis::{Premise, PremiseState, ROLE_OUTDATED};
+use storescope_model::result::effects::ReplicationRole;
 
 /// The replication state of this node's partitions and of its metadata log.
 #[derive(Clone)]

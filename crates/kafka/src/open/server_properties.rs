@@ -3,15 +3,15 @@
 
 use super::cluster::is_kraft_meta_properties;
 use super::settings_forms;
-use crate::broker::BrokerConf;
-use crate::decode::properties::has_malformed_unicode_escape;
-use crate::kafka::format::layout::META_PROPERTIES;
-use crate::kafka::options::file::{
+use crate::format::layout::META_PROPERTIES;
+use crate::options::file::{
     has_process_roles, is_broker_setting, is_rejected_by_any_version, mark_provided_values,
 };
-use crate::kafka::options::{INVENTORY, SETTINGS, constraints};
-use crate::store::inventory::EntryKind;
-use crate::store::{ReadAt, Store, StorePath};
+use crate::options::{INVENTORY, SETTINGS, constraints};
+use storescope_bytes::decode::properties::has_malformed_unicode_escape;
+use storescope_bytes::store::inventory::EntryKind;
+use storescope_bytes::store::{ReadAt, Store, StorePath};
+use storescope_model::broker::BrokerConf;
 
 /// Every broker configuration has at least one of these keys.
 const IDENTIFYING_KEYS: [&str; 4] = ["log.dirs", "log.dir", "process.roles", "zookeeper.connect"];

@@ -7,12 +7,12 @@
 //! | `kafka-configs.sh --describe` | `log.dirs=/data sensitive=false synonyms={}` |
 //! | A container's variables, in a shell, YAML or JSON | `KAFKA_LOG_DIRS=/data`, `KAFKA_CFG_LOG_DIRS: /data` |
 
-use crate::broker::BrokerConf;
-use crate::decode::properties::{BYTE_ORDER_MARK, stored_settings};
-use crate::kafka::options::constraints;
-use crate::kafka::options::file::PROVIDED;
-use crate::store::ReadAt;
+use crate::options::constraints;
+use crate::options::file::PROVIDED;
 use std::collections::BTreeMap;
+use storescope_bytes::decode::properties::{BYTE_ORDER_MARK, stored_settings};
+use storescope_bytes::store::ReadAt;
+use storescope_model::broker::BrokerConf;
 
 type Settings = BTreeMap<String, String>;
 

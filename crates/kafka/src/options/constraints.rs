@@ -4,10 +4,10 @@
 //! Source: `KafkaConfig#validateValues`, `CoreUtils#listenerListToEndPoints` (3.9, 4.1).
 
 use super::file::{VOTERS, ZOOKEEPER, is_provided, split_list};
-use crate::decode::java;
-use crate::facts;
-use crate::model::{Fact, Finding};
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::decode::java;
+use storescope_model::facts;
+use storescope_model::{Fact, Finding};
 
 type Settings = BTreeMap<String, String>;
 

@@ -5,10 +5,10 @@
 //!
 //! Source: `ConfigDef#parseType`, `KafkaConfig`.
 
-use crate::broker::RecoveryOptions;
-use crate::decode::java;
-use crate::kafka::release::Release;
+use crate::release::Release;
 use std::collections::BTreeMap;
+use storescope_bytes::decode::java;
+use storescope_model::broker::RecoveryOptions;
 
 /// The setting that lists the KRaft controllers. It does not affect log recovery.
 pub(crate) const VOTERS: &str = "controller.quorum.voters";

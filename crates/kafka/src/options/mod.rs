@@ -2,20 +2,20 @@
 //! `inventory.tsv` says which broker settings matter.
 
 pub(crate) mod constraints;
-pub(crate) mod file;
+pub mod file;
 
 use super::format::layout;
 use super::release::ReleaseBehavior;
-pub use crate::broker::BadSetting;
-use crate::broker::RecoveryOptions;
-use crate::decode::java;
-use crate::decode::num::pos_of;
-use crate::model::result::outcome::{OptionsUsed, SettingSource};
-use crate::model::{Fact, Finding};
-use crate::store::inventory::{EntryKind, Inventory};
-use crate::store::{Store, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
+use storescope_bytes::decode::java;
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::store::inventory::{EntryKind, Inventory};
+use storescope_bytes::store::{Store, StorePath};
+pub use storescope_model::broker::BadSetting;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::result::outcome::{OptionsUsed, SettingSource};
+use storescope_model::{Fact, Finding};
 
 /// Every setting of the broker, and every path that it writes.
 pub(crate) static INVENTORY: LazyLock<Inventory> =
@@ -501,7 +501,7 @@ fn preallocated_index_size(store: &Store) -> Option<i64> {
             let at = file.size().saturating_sub(8);
             file.read_exact_at(at, &mut last).is_ok() && last == [0; 8]
         })
-        .map(|(_, file)| crate::decode::num::long_of(file.size()))
+        .map(|(_, file)| storescope_bytes::decode::num::long_of(file.size()))
         .max()
 }
 

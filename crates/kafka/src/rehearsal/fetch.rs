@@ -1,15 +1,15 @@
 //! Finds the batches at which a fetch stops. A consumer can stop only at damaged bytes, so only
 //! those are read again.
 
-use crate::broker::RecoveryResult;
-use crate::kafka::analysis::consumer::{LoadedBroker, can_consume_next_batch};
-use crate::kafka::analysis::losses::ConsumerVisibleProblems;
-use crate::kafka::release::SegmentReadMode;
-use crate::kafka::startup::BrokerException;
-use crate::kafka::startup::batches::BatchReader;
-use crate::model::result::losses::{Loss, LossFate};
-use crate::store::{ReadAt, ReadError, StorePath};
+use crate::analysis::consumer::{LoadedBroker, can_consume_next_batch};
+use crate::analysis::losses::ConsumerVisibleProblems;
+use crate::release::SegmentReadMode;
+use crate::startup::BrokerException;
+use crate::startup::batches::BatchReader;
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::store::{ReadAt, ReadError, StorePath};
+use storescope_model::broker::RecoveryResult;
+use storescope_model::result::losses::{Loss, LossFate};
 
 /// Counts the locations at which a consumer gets stuck, among the `damaged` records and the
 /// destroyed bytes in `problems`.

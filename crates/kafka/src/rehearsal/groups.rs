@@ -1,15 +1,15 @@
 //! Loads the groups as their coordinators do, and resumes each at its committed offset.
 
-use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::contents::consumer_offsets::ConsumerOffsets;
-use crate::kafka::analysis::consumer::LoadedBroker;
-use crate::kafka::consumer_offsets::collect_consumer_offsets;
-use crate::kafka::format::layout::GROUPS_TOPIC;
-use crate::kafka::topics::SHARE_STATE_TOPIC;
-use crate::model::Finding;
-use crate::model::finding_collector::FindingCollector;
-use crate::model::harm::Harm;
-use crate::store::{ReadError, Store};
+use crate::analysis::consumer::LoadedBroker;
+use crate::consumer_offsets::collect_consumer_offsets;
+use crate::format::layout::GROUPS_TOPIC;
+use crate::topics::SHARE_STATE_TOPIC;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::Finding;
+use storescope_model::broker::{RecoveryOptions, RecoveryResult};
+use storescope_model::contents::consumer_offsets::ConsumerOffsets;
+use storescope_model::finding_collector::FindingCollector;
+use storescope_model::harm::Harm;
 
 /// [`may_stop_a_group`] reads no more state than this, so that it does not delay a startup.
 const MAX_QUICK_BYTES: u64 = 64 << 20;

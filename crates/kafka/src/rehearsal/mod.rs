@@ -22,10 +22,10 @@ pub(super) use fetch::{count_blocking_locations, damage_positions, is_decodable}
 pub(super) use groups::{may_stop_a_group, resume_groups};
 
 use super::analysis::consumer::{LoadedBroker, ServedPartition};
-use crate::broker::RecoveryResult;
-use crate::model::Finding;
-use crate::model::result::outcome::EndKind;
-use crate::store::{ReadError, Store};
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::Finding;
+use storescope_model::broker::RecoveryResult;
+use storescope_model::result::outcome::EndKind;
 
 /// Returns the findings about the routes and the transactions. They need no user's segment, so
 /// every simulated startup has them.

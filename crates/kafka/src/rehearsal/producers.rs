@@ -5,12 +5,12 @@
 //! never completes the transaction, and answers every later request for that transactional id with
 //! `CONCURRENT_TRANSACTIONS`. Another id gets another producer id, which no partition knows.
 
-use crate::facts;
-use crate::kafka::analysis::consumer::{LoadedBroker, ServedPartition};
-use crate::kafka::analysis::coordinator_log::{TransactionCoordinatorLog, TransactionDecision};
-use crate::kafka::ids;
-use crate::model::{Fact, Finding, Location, Severity};
-use crate::store::ReadError;
+use crate::analysis::consumer::{LoadedBroker, ServedPartition};
+use crate::analysis::coordinator_log::{TransactionCoordinatorLog, TransactionDecision};
+use crate::ids;
+use storescope_bytes::store::ReadError;
+use storescope_model::facts;
+use storescope_model::{Fact, Finding, Location, Severity};
 
 /// Returns one finding for all blocked producers.
 pub(super) fn blocked_producers_finding(

@@ -3,14 +3,14 @@
 //! A topic has one ID. The broker refuses to lead or follow a partition whose `partition.metadata`
 //! has another one, and gives ZooKeeper's ID to a partition that has none.
 
-use crate::facts;
-use crate::kafka::analysis::consumer::{LoadedBroker, ServedPartition};
-use crate::kafka::format::layout::DirSuffix;
-use crate::kafka::ids;
-use crate::kafka::open::cluster::is_zookeeper_directory;
-use crate::model::{Fact, Finding, Hazard, Location, Severity};
-use crate::store::Store;
+use crate::analysis::consumer::{LoadedBroker, ServedPartition};
+use crate::format::layout::DirSuffix;
+use crate::ids;
+use crate::open::cluster::is_zookeeper_directory;
 use std::collections::BTreeMap;
+use storescope_bytes::store::Store;
+use storescope_model::facts;
+use storescope_model::{Fact, Finding, Hazard, Location, Severity};
 
 /// Returns one finding for each topic whose partitions have several IDs. No file shows which of
 /// them ZooKeeper has.

@@ -8,18 +8,18 @@
 //! A coordinator that has lost only its decision does end the transaction, but always aborts it.
 
 use super::producers::blocked_producers_finding;
-use crate::facts;
-use crate::kafka::analysis::consumer::{LoadedBroker, OpenTransaction, ServedPartition};
-use crate::kafka::analysis::coordinator_log::{TransactionCoordinatorLog, TransactionDecision};
-use crate::kafka::format::record;
-use crate::kafka::ids;
-use crate::kafka::startup::batches::BatchReader;
-use crate::kafka::startup::none_if_thrown;
-use crate::model::result::effects::ReplicationRole;
-use crate::model::result::partition::PartitionFate;
-use crate::model::{Fact, Finding, Hazard, Location, Severity};
-use crate::store::{ReadError, Store};
+use crate::analysis::consumer::{LoadedBroker, OpenTransaction, ServedPartition};
+use crate::analysis::coordinator_log::{TransactionCoordinatorLog, TransactionDecision};
+use crate::format::record;
+use crate::ids;
+use crate::startup::batches::BatchReader;
+use crate::startup::none_if_thrown;
 use std::collections::BTreeSet;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::facts;
+use storescope_model::result::effects::ReplicationRole;
+use storescope_model::result::partition::PartitionFate;
+use storescope_model::{Fact, Finding, Hazard, Location, Severity};
 
 /// Returns one finding for each transaction that hangs, or whose commit is undone, and one for the
 /// blocked producers. `recovered` is the directory after startup.

@@ -1,17 +1,17 @@
 //! The notes of a plan about what producers and followers will see.
 
-use crate::broker::advisor::SimulatedStartup;
-use crate::facts;
-use crate::kafka::analysis::batch_limits::{BatchLimit, strictest_possible};
-use crate::kafka::analysis::consumer::{LoadedBroker, ServedPartition};
-use crate::kafka::format::{layout, snapshot};
-use crate::kafka::ids;
-use crate::kafka::startup::batches::read_small_file;
-use crate::model::edit::Edit;
-use crate::model::result::losses::Loss;
-use crate::model::{Fact, Finding, Severity};
-use crate::store::{ReadError, Store, StorePath};
+use crate::analysis::batch_limits::{BatchLimit, strictest_possible};
+use crate::analysis::consumer::{LoadedBroker, ServedPartition};
+use crate::format::{layout, snapshot};
+use crate::ids;
+use crate::startup::batches::read_small_file;
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::advisor::SimulatedStartup;
+use storescope_model::edit::Edit;
+use storescope_model::facts;
+use storescope_model::result::losses::Loss;
+use storescope_model::{Fact, Finding, Severity};
 
 /// Returns a note for each rewritten segment whose padding needs a size limit that the files do not
 /// prove.

@@ -15,22 +15,20 @@
 //! | a v0 message that repeats the previous offset | librdkafka and kafka-python deliver it |
 
 use super::{message_limit, padding};
-use crate::broker::RecoveryOptions;
-use crate::decode::num::{long_len, long_of, u64_of, usize_of};
-use crate::kafka::analysis::batch_limits::{BatchLimit, strictest_possible};
-use crate::kafka::analysis::offset_evidence::intact_batch_at;
-use crate::kafka::analysis::transactions::MissingTransactionMarker;
-use crate::kafka::format::batch::{
-    self, HEADER, HEADER_U64, LOG_OVERHEAD, MARKER_BYTES, computed_crc,
-};
-use crate::kafka::format::layout;
-use crate::kafka::format::record::Record;
-use crate::kafka::release::{ReleaseBehavior, SegmentReadMode};
-use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
-use crate::kafka::writing::batch::{BatchHeaderFields, encode_with_base_timestamp};
-use crate::model::edit::Edit;
-use crate::store::{ReadAt, ReadError, Store, StorePath, read_range};
+use crate::analysis::batch_limits::{BatchLimit, strictest_possible};
+use crate::analysis::offset_evidence::intact_batch_at;
+use crate::analysis::transactions::MissingTransactionMarker;
+use crate::format::batch::{self, HEADER, HEADER_U64, LOG_OVERHEAD, MARKER_BYTES, computed_crc};
+use crate::format::layout;
+use crate::format::record::Record;
+use crate::release::{ReleaseBehavior, SegmentReadMode};
+use crate::startup::batches::{BatchReader, LocatedBatchHeader};
+use crate::writing::batch::{BatchHeaderFields, encode_with_base_timestamp};
 use std::ops::Range;
+use storescope_bytes::decode::num::{long_len, long_of, u64_of, usize_of};
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath, read_range};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::edit::Edit;
 
 /// The size to which a batch may be padded. It is below the defaults of `message.max.bytes` and of
 /// the fetch sizes in every release.

@@ -2,14 +2,14 @@
 
 use super::irreplaceable::is_own_file;
 use super::{is_segment_named_by_offset, topic_ids};
-use crate::broker::RecoveryOptions;
-use crate::kafka::format::{checkpoint, layout};
-use crate::kafka::open::directories::{CHECKPOINTS, read_offset_checkpoint};
-use crate::kafka::open::replicas::NodeReplicationState;
-use crate::kafka::startup::batches::read_small_file;
-use crate::model::result::plan::Repair;
-use crate::store::{ReadError, Store, StorePath};
+use crate::format::{checkpoint, layout};
+use crate::open::directories::{CHECKPOINTS, read_offset_checkpoint};
+use crate::open::replicas::NodeReplicationState;
+use crate::startup::batches::read_small_file;
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::result::plan::Repair;
 
 /// Returns the repair that moves a partition at or below `rejected`, a folder that stops startup,
 /// to where the broker misses it. Returns `None` unless the files leave no doubt about both.

@@ -1,19 +1,19 @@
 //! Tells which files of a log directory no repair may discard, and what they hold.
 
-use crate::broker::{Expendable, MessageTally, RecoveryOptions};
-use crate::facts;
-use crate::kafka::analysis::offset_evidence::intact_batch_at;
-use crate::kafka::contents::next_batch::IntactBatchFinder;
-use crate::kafka::format::layout::{self, DirSuffix};
-use crate::kafka::ids;
-use crate::kafka::open::is_log_dir;
-use crate::kafka::open::missing_directories::configured_directories;
-use crate::kafka::startup::batches::{BatchReader, record_count};
-use crate::model::edit::Edit;
-use crate::model::ids::file_roles;
-use crate::model::result::plan::Repair;
-use crate::model::{Fact, Finding, Location, Severity};
-use crate::store::{ReadAt, ReadError, Store, StorePath};
+use crate::analysis::offset_evidence::intact_batch_at;
+use crate::contents::next_batch::IntactBatchFinder;
+use crate::format::layout::{self, DirSuffix};
+use crate::ids;
+use crate::open::is_log_dir;
+use crate::open::missing_directories::configured_directories;
+use crate::startup::batches::{BatchReader, record_count};
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_model::broker::{Expendable, MessageTally, RecoveryOptions};
+use storescope_model::edit::Edit;
+use storescope_model::facts;
+use storescope_model::ids::file_roles;
+use storescope_model::result::plan::Repair;
+use storescope_model::{Fact, Finding, Location, Severity};
 
 /// Only the broker's own files are expendable. A segment is not so merely because its folder stops
 /// the startup, unless the broker has marked that for deletion.

@@ -2,22 +2,22 @@
 //! it, and for padding that cannot stay below it.
 
 use super::served_partitions;
-use crate::broker::RecoveryOptions;
-use crate::decode::num::long_of;
-use crate::kafka::analysis::batch_limits::{BROKER_LIMIT_KEY, TOPIC_LIMIT_KEY};
-use crate::kafka::analysis::losses::input_segments;
-use crate::kafka::analysis::offset_evidence::InputSegment;
-use crate::kafka::format::batch::LOG_OVERHEAD;
-use crate::kafka::format::layout;
-use crate::kafka::ids;
-use crate::kafka::options;
-use crate::kafka::release::{ReleaseBehavior, SegmentReadMode};
-use crate::kafka::startup::batches::BatchReader;
-use crate::kafka::startup::{BrokerException, none_if_thrown};
-use crate::model::edit::Edit;
-use crate::model::result::plan::Repair;
-use crate::store::{ReadError, Store};
+use crate::analysis::batch_limits::{BROKER_LIMIT_KEY, TOPIC_LIMIT_KEY};
+use crate::analysis::losses::input_segments;
+use crate::analysis::offset_evidence::InputSegment;
+use crate::format::batch::LOG_OVERHEAD;
+use crate::format::layout;
+use crate::ids;
+use crate::options;
+use crate::release::{ReleaseBehavior, SegmentReadMode};
+use crate::startup::batches::BatchReader;
+use crate::startup::{BrokerException, none_if_thrown};
 use std::collections::BTreeMap;
+use storescope_bytes::decode::num::long_of;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::edit::Edit;
+use storescope_model::result::plan::Repair;
 
 /// Returns a repair that raises the message size limit, so that recovery accepts every valid
 /// message. Returns `None` if none is too large.

@@ -38,20 +38,20 @@ use super::open::replicas::NodeReplicationState;
 use super::rehearsal::{damage_positions, is_decodable};
 use super::release::ReleaseBehavior;
 use super::startup::batches::read_small_file;
-use crate::broker::RecoveryOptions;
-use crate::decode::num::u64_of;
-use crate::kafka::ids;
-use crate::kafka::startup::disks;
-use crate::model::Outcome;
-use crate::model::edit::{Edit, HexBytes};
-use crate::model::ids::file_roles;
-use crate::model::result::effects::ReplicationRole;
-use crate::model::result::losses::Loss;
-use crate::model::result::plan::Repair;
-use crate::store::{ReadError, Store, StorePath};
+use crate::ids;
+use crate::startup::disks;
 use filler::TargetBroker;
 use message_limit::merge_raised_limits;
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::decode::num::u64_of;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::Outcome;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::edit::{Edit, HexBytes};
+use storescope_model::ids::file_roles;
+use storescope_model::result::effects::ReplicationRole;
+use storescope_model::result::losses::Loss;
+use storescope_model::result::plan::Repair;
 
 /// Returns a repair for a file that lets the broker load its logs, but stops or misleads it
 /// afterwards.

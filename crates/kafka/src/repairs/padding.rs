@@ -2,11 +2,11 @@
 //! stream. Its records, offsets, timestamps and producer stay the same.
 
 use super::filler::{LENGTH, length_field, overwrite_at, update_crc};
-use crate::kafka::analysis::repair_traces::{codec_of, payload_position};
-use crate::kafka::format::batch::{self, HEADER};
-use crate::kafka::format::compression::{Codec, CodecChecks, decompress_stream};
-use crate::kafka::format::padded_gzip::{self, OriginalBatch};
-use crate::kafka::startup::batches::{LocatedBatchHeader, legacy_message};
+use crate::analysis::repair_traces::{codec_of, payload_position};
+use crate::format::batch::{self, HEADER};
+use crate::format::compression::{Codec, CodecChecks, decompress_stream};
+use crate::format::padded_gzip::{self, OriginalBatch};
+use crate::startup::batches::{LocatedBatchHeader, legacy_message};
 
 const GZIP: i16 = 1;
 /// The position of the attributes in a v2 batch.

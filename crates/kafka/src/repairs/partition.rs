@@ -3,13 +3,13 @@
 use super::filler::{self, MissingBatchRange, TargetBroker};
 use super::removal;
 use super::segments::{self, SegmentRepairs};
-use crate::kafka::analysis::coordinator_log::TransactionCoordinatorLog;
-use crate::kafka::analysis::losses::input_segments;
-use crate::kafka::analysis::offset_evidence::{scan_known_offsets, scan_offsets};
-use crate::kafka::analysis::transactions::{MissingTransactionMarker, TransactionHistory};
-use crate::kafka::format::layout;
-use crate::model::edit::{self, Edit};
-use crate::store::{ReadError, Store, StorePath};
+use crate::analysis::coordinator_log::TransactionCoordinatorLog;
+use crate::analysis::losses::input_segments;
+use crate::analysis::offset_evidence::{scan_known_offsets, scan_offsets};
+use crate::analysis::transactions::{MissingTransactionMarker, TransactionHistory};
+use crate::format::layout;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::edit::{self, Edit};
 
 /// The repair of one partition.
 pub(super) struct PartitionRepair {

@@ -2,13 +2,13 @@
 //! only what follows its own log end.
 
 use super::irreplaceable::is_own_file;
-use crate::kafka::format::layout;
-use crate::kafka::ids;
-use crate::model::edit::Edit;
-use crate::model::result::losses::Loss;
-use crate::model::result::plan::Repair;
-use crate::store::{Store, StorePath};
+use crate::format::layout;
+use crate::ids;
 use std::collections::BTreeMap;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::edit::Edit;
+use storescope_model::result::losses::Loss;
+use storescope_model::result::plan::Repair;
 
 /// Truncates each partition at its first damaged record. `damaged` holds the damaged records that
 /// startup would keep on followers.

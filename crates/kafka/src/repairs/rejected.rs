@@ -7,23 +7,23 @@ use super::{
     partition_metadata, refetch, removal, rename_to_canonical_segment_name,
     repair_for_loaded_broker, repair_partitions, tiered_epochs, topic_ids,
 };
-use crate::broker::RecoveryOptions;
-use crate::kafka::analysis::offset_evidence::intact_batch_at;
-use crate::kafka::format::layout;
-use crate::kafka::open::replicas::{NodeReplicationState, is_broker_only};
-use crate::kafka::rehearsal;
-use crate::kafka::release::ReleaseBehavior;
-use crate::kafka::startup::batches::BatchReader;
-use crate::kafka::startup::log_dir::misnamed_folders;
-use crate::kafka::{ids, rules};
-use crate::model::edit::Edit;
-use crate::model::ids::file_roles;
-use crate::model::replay::rule::StepKind;
-use crate::model::result::effects::ReplicationRole;
-use crate::model::result::plan::Repair;
-use crate::model::{Location, Outcome};
-use crate::store::{ReadError, Store, StorePath};
+use crate::analysis::offset_evidence::intact_batch_at;
+use crate::format::layout;
+use crate::open::replicas::{NodeReplicationState, is_broker_only};
+use crate::rehearsal;
+use crate::release::ReleaseBehavior;
+use crate::startup::batches::BatchReader;
+use crate::startup::log_dir::misnamed_folders;
+use crate::{ids, rules};
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::edit::Edit;
+use storescope_model::ids::file_roles;
+use storescope_model::replay::rule::StepKind;
+use storescope_model::result::effects::ReplicationRole;
+use storescope_model::result::plan::Repair;
+use storescope_model::{Location, Outcome};
 
 /// Returns one repair for the file or folder that stops startup, and for all others of its kind.
 /// Failures of other kinds are left out, because the first may have caused them. If no step fails

@@ -1,14 +1,14 @@
 //! Removes batches that have a valid checksum, but that the broker or a client cannot read.
 
 use super::filler::{self, MissingBatchRange, TargetBroker, valid_leader_epoch};
-use crate::kafka::analysis::losses::input_segments;
-use crate::kafka::analysis::offset_evidence::{IntactBatch, OutdatedFiller, intact_batch_at};
-use crate::kafka::analysis::transactions::MissingTransactionMarker;
-use crate::kafka::format::record;
-use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
-use crate::kafka::startup::none_if_thrown;
-use crate::model::edit::Edit;
-use crate::store::{ReadError, Store, StorePath};
+use crate::analysis::losses::input_segments;
+use crate::analysis::offset_evidence::{IntactBatch, OutdatedFiller, intact_batch_at};
+use crate::analysis::transactions::MissingTransactionMarker;
+use crate::format::record;
+use crate::startup::batches::{BatchReader, LocatedBatchHeader};
+use crate::startup::none_if_thrown;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::edit::Edit;
 
 /// Returns the edits that remove the intact batches at the ascending `positions` of a segment.
 /// There are none if `path` is not among the partition's [`input_segments`], for example because a

@@ -13,24 +13,24 @@ use super::filler::{
     valid_leader_epoch,
 };
 use super::padding::{ATTRIBUTES, LEGACY_CRC};
-use crate::decode::crc::{CASTAGNOLI, IEEE, flipped_bit, locate_single_corrupt_byte};
-use crate::decode::num::{u64_of, usize_of};
-use crate::kafka::analysis::losses::input_segments;
-use crate::kafka::analysis::offset_evidence::{
+use crate::analysis::losses::input_segments;
+use crate::analysis::offset_evidence::{
     InputSegment, KnownOffsetRange, OffsetEvidence, OutdatedFiller, intact_batch_at, scan_offsets,
 };
-use crate::kafka::analysis::offset_set::OffsetSet;
-use crate::kafka::format::batch::{HEADER, LOG_OVERHEAD, computed_crc};
-use crate::kafka::format::legacy::LegacyMessage;
-use crate::kafka::rehearsal::is_decodable;
-use crate::kafka::release::SegmentReadMode;
-use crate::kafka::startup::batches::BatchReader;
-use crate::kafka::startup::none_if_thrown;
-use crate::model::edit::Edit;
-use crate::store::find::end_of_data;
-use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use crate::analysis::offset_set::OffsetSet;
+use crate::format::batch::{HEADER, LOG_OVERHEAD, computed_crc};
+use crate::format::legacy::LegacyMessage;
+use crate::rehearsal::is_decodable;
+use crate::release::SegmentReadMode;
+use crate::startup::batches::BatchReader;
+use crate::startup::none_if_thrown;
 use std::iter::Peekable;
 use std::ops::Range;
+use storescope_bytes::decode::crc::{CASTAGNOLI, IEEE, flipped_bit, locate_single_corrupt_byte};
+use storescope_bytes::decode::num::{u64_of, usize_of};
+use storescope_bytes::store::find::end_of_data;
+use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use storescope_model::edit::Edit;
 
 /// The result of repairing a partition's segments.
 pub(super) struct SegmentRepairs {

@@ -5,24 +5,24 @@
 //! (`RemoteLogManager`, `deleteLogSegmentsDueToLeaderEpochCacheTruncation`). No undo file can bring
 //! those segments back.
 
-use crate::broker::RecoveryOptions;
-use crate::facts;
-use crate::kafka::analysis::intact_batches::for_each_intact_batch;
-use crate::kafka::analysis::remote_segments::{RemoteLog, read_remote_logs};
-use crate::kafka::format::checkpoint;
-use crate::kafka::format::layout::{self, DirSuffix};
-use crate::kafka::format::remote_record::RemoteState;
-use crate::kafka::history::first_base_offset;
-use crate::kafka::ids;
-use crate::kafka::open::cluster_image::ClusterImage;
-use crate::kafka::open::directories::read_offset_checkpoint;
-use crate::kafka::options::REMOTE_STORAGE;
-use crate::kafka::topics::{self, REMOTE_METADATA_TOPIC};
-use crate::model::edit::{Edit, HexBytes};
-use crate::model::result::plan::Repair;
-use crate::model::{Finding, Location, Severity};
-use crate::store::{ReadError, Store, StorePath};
+use crate::analysis::intact_batches::for_each_intact_batch;
+use crate::analysis::remote_segments::{RemoteLog, read_remote_logs};
+use crate::format::checkpoint;
+use crate::format::layout::{self, DirSuffix};
+use crate::format::remote_record::RemoteState;
+use crate::history::first_base_offset;
+use crate::ids;
+use crate::open::cluster_image::ClusterImage;
+use crate::open::directories::read_offset_checkpoint;
+use crate::options::REMOTE_STORAGE;
+use crate::topics::{self, REMOTE_METADATA_TOPIC};
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::edit::{Edit, HexBytes};
+use storescope_model::facts;
+use storescope_model::result::plan::Repair;
+use storescope_model::{Finding, Location, Severity};
 
 /// Returns the repair that rebuilds the epoch files at `paths`. It leaves out those of partitions
 /// that are not tiered, or whose epochs the files do not determine.

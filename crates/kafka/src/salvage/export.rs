@@ -3,39 +3,37 @@
 
 use super::skipped::SkippedRanges;
 use super::truncation::truncated_segments;
-use crate::broker::salvage::{ExportSelection, ExportSummary};
-use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::contents::filter::{Filter, RecordBytes};
-use crate::contents::rows::{BatchRecord, MessageRow, RecoveredLogState, RowContent};
-use crate::decode::num::{long_of, pos_of, u64_of};
-use crate::kafka::analysis::consumer::LoadedBroker;
-use crate::kafka::analysis::coordinator_log::TransactionCoordinatorLog;
-use crate::kafka::analysis::losses;
-use crate::kafka::analysis::offset_evidence::{
+use crate::analysis::consumer::LoadedBroker;
+use crate::analysis::coordinator_log::TransactionCoordinatorLog;
+use crate::analysis::losses;
+use crate::analysis::offset_evidence::{
     InputSegment, KnownOffsetRange, OffsetEvidence, scan_known_offsets,
 };
-use crate::kafka::analysis::offset_set::OffsetSet;
-use crate::kafka::analysis::transactions::{TransactionHistory, TransactionOutcome};
-use crate::kafka::contents::records::batch_summary;
-use crate::kafka::contents::walk::{
-    batch_compression_codec, decode_batch_records, requested_release,
-};
-use crate::kafka::format::compression::Codec;
-use crate::kafka::format::layout::{self, DirSuffix, PartitionDirName};
-use crate::kafka::format::record::Record;
-use crate::kafka::release::SegmentReadMode;
-use crate::kafka::startup::axis::SegmentDiagramLayout;
-use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
-use crate::kafka::topics;
-use crate::kafka::{advisor, consumer_offsets, repairs};
-use crate::model::result::losses::Loss;
-use crate::model::{Location, Progress};
-use crate::store::{ReadError, Store, StorePath};
+use crate::analysis::offset_set::OffsetSet;
+use crate::analysis::transactions::{TransactionHistory, TransactionOutcome};
+use crate::contents::records::batch_summary;
+use crate::contents::walk::{batch_compression_codec, decode_batch_records, requested_release};
+use crate::format::compression::Codec;
+use crate::format::layout::{self, DirSuffix, PartitionDirName};
+use crate::format::record::Record;
+use crate::release::SegmentReadMode;
+use crate::startup::axis::SegmentDiagramLayout;
+use crate::startup::batches::{BatchReader, LocatedBatchHeader};
+use crate::topics;
+use crate::{advisor, consumer_offsets, repairs};
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use serde::Serialize;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
+use storescope_bytes::decode::num::{long_of, pos_of, u64_of};
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::salvage::{ExportSelection, ExportSummary};
+use storescope_model::broker::{RecoveryOptions, RecoveryResult};
+use storescope_model::contents::filter::{Filter, RecordBytes};
+use storescope_model::contents::rows::{BatchRecord, MessageRow, RecoveredLogState, RowContent};
+use storescope_model::result::losses::Loss;
+use storescope_model::{Location, Progress};
 
 /// One line of the export; see docs/json.md.
 #[derive(Serialize)]
@@ -168,7 +166,7 @@ struct Exporter<'e> {
 }
 
 /// Passes each selected intact record to `emit_line` as one line of JSON. See
-/// [`crate::broker::salvage::Salvager::export`].
+/// [`storescope_model::broker::salvage::Salvager::export`].
 pub(super) fn export(
     store: &Store,
     recovery: &RecoveryResult,

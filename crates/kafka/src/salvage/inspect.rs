@@ -1,10 +1,10 @@
 //! Inspects one damaged batch of a segment.
 
-use crate::decode::crc::{CASTAGNOLI, IEEE};
-use crate::decode::num::usize_of;
-use crate::kafka::format::batch::{self, BatchHeader, HEADER_TO_MAGIC, LOG_OVERHEAD};
-use crate::kafka::format::legacy::LegacyMessage;
-use crate::model::result::damage::{DamageKind, RecordInspection};
+use crate::format::batch::{self, BatchHeader, HEADER_TO_MAGIC, LOG_OVERHEAD};
+use crate::format::legacy::LegacyMessage;
+use storescope_bytes::decode::crc::{CASTAGNOLI, IEEE};
+use storescope_bytes::decode::num::usize_of;
+use storescope_model::result::damage::{DamageKind, RecordInspection};
 
 /// The first byte that the checksum of a v2 batch covers, and that of a v0 or v1 message.
 const COVERED_FROM: usize = 21;

@@ -3,38 +3,40 @@
 
 use super::read_if_present;
 use super::splice::Partition;
-use crate::broker::RecoveryOptions;
-use crate::broker::replication::{self, EpochStarts, LogFiles, Splice, end_of, epoch_at};
-use crate::broker::salvage::{
-    LogCopies, LogEntry, LogEntryIterator, LogEntryOrDamage, LogGap, LogReplica, LogReplicationInfo,
-};
-use crate::broker::staging::Staging;
-use crate::contents::filter::{Filter, TextPattern};
-use crate::decode::num::pos_of;
-use crate::kafka::analysis::absent::lost_start;
-use crate::kafka::analysis::losses;
-use crate::kafka::analysis::offset_evidence::{
+use crate::analysis::absent::lost_start;
+use crate::analysis::losses;
+use crate::analysis::offset_evidence::{
     InputSegment, KnownOffsetRange, OffsetEvidence, intact_batch_at, scan_offsets,
 };
-use crate::kafka::analysis::repair_traces::{codec_of, original_of_padded};
-use crate::kafka::contents::walk::requested_release;
-use crate::kafka::format::checkpoint;
-use crate::kafka::format::compression::Codec;
-use crate::kafka::format::layout;
-use crate::kafka::history::{History, compacted_to, read_topic_id};
-use crate::kafka::open::cluster::read_node_id;
-use crate::kafka::open::cluster_image::ClusterImage;
-use crate::kafka::open::leader_epochs::read_leader_epochs;
-use crate::kafka::open::replicas::NodeReplicationState;
-use crate::kafka::release::SegmentReadMode;
-use crate::kafka::startup::batches::BatchReader;
-use crate::kafka::topics;
-use crate::model::Location;
-use crate::model::edit::Edit;
-use crate::model::result::effects::ReplicationRole;
-use crate::store::{ReadError, Store, StorePath};
+use crate::analysis::repair_traces::{codec_of, original_of_padded};
+use crate::contents::walk::requested_release;
+use crate::format::checkpoint;
+use crate::format::compression::Codec;
+use crate::format::layout;
+use crate::history::{History, compacted_to, read_topic_id};
+use crate::open::cluster::read_node_id;
+use crate::open::cluster_image::ClusterImage;
+use crate::open::leader_epochs::read_leader_epochs;
+use crate::open::replicas::NodeReplicationState;
+use crate::release::SegmentReadMode;
+use crate::startup::batches::BatchReader;
+use crate::topics;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::Location;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::broker::replication::{
+    self, EpochStarts, LogFiles, Splice, end_of, epoch_at,
+};
+use storescope_model::broker::salvage::{
+    LogCopies, LogEntry, LogEntryIterator, LogEntryOrDamage, LogGap, LogReplica, LogReplicationInfo,
+};
+use storescope_model::broker::staging::Staging;
+use storescope_model::contents::filter::{Filter, TextPattern};
+use storescope_model::edit::Edit;
+use storescope_model::result::effects::ReplicationRole;
 
 struct PartitionReplica {
     dir: StorePath,

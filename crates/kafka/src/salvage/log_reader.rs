@@ -1,23 +1,23 @@
 //! Reads a partition from any offset, past any damage.
 
-use crate::broker::RecoveryOptions;
-use crate::contents::log_records::{LogPoint, LogRecord, MessageIdentity};
-use crate::kafka::analysis::losses::input_segments;
-use crate::kafka::analysis::offset_evidence::InputSegment;
-use crate::kafka::contents::anchor::{indexed_batch_before, indexed_batch_start};
-use crate::kafka::contents::next_batch::IntactBatchFinder;
-use crate::kafka::contents::records::key_or_value_preview;
-use crate::kafka::contents::walk::{decode_batch_records, none_if_thrown, requested_release};
-use crate::kafka::format::layout::{self, DirSuffix, PartitionDirName};
-use crate::kafka::release::SegmentReadMode;
-use crate::kafka::startup::batches::BatchReader;
-use crate::kafka::topics;
-use crate::model::Location;
-use crate::model::result::losses::Slot;
-use crate::store::find::end_of_data;
-use crate::store::{ReadError, Store, StorePath};
+use crate::analysis::losses::input_segments;
+use crate::analysis::offset_evidence::InputSegment;
+use crate::contents::anchor::{indexed_batch_before, indexed_batch_start};
+use crate::contents::next_batch::IntactBatchFinder;
+use crate::contents::records::key_or_value_preview;
+use crate::contents::walk::{decode_batch_records, none_if_thrown, requested_release};
+use crate::format::layout::{self, DirSuffix, PartitionDirName};
+use crate::release::SegmentReadMode;
+use crate::startup::batches::BatchReader;
+use crate::topics;
+use storescope_bytes::store::find::end_of_data;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::Location;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::contents::log_records::{LogPoint, LogRecord, MessageIdentity};
+use storescope_model::result::losses::Slot;
 
-/// See [`crate::broker::salvage::Salvager::read_log`].
+/// See [`storescope_model::broker::salvage::Salvager::read_log`].
 pub(super) fn read_log(
     store: &Store,
     options: &RecoveryOptions,

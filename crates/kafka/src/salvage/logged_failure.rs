@@ -1,18 +1,18 @@
 //! Judges a logged failure by the files. They show whether its cause remains, and who the broker
 //! disagreed with about its cluster id.
 
-use crate::broker::RecoveryOptions;
-use crate::broker::salvage::LoggedFailure;
-use crate::kafka::format::layout::META_PROPERTIES;
-use crate::kafka::open::cluster::{is_zookeeper_directory, read_property};
-use crate::kafka::open::cluster_image::ClusterImage;
-use crate::kafka::open::preflight::runs_kraft;
-use crate::kafka::open::replicas::NodeReplicationState;
-use crate::kafka::options::file::{PROVIDED, VOTERS, ZOOKEEPER};
-use crate::kafka::{ids, known_lines};
-use crate::model::Fact;
-use crate::server_log::explain::ExplainedLine;
-use crate::store::{Store, StorePath};
+use crate::format::layout::META_PROPERTIES;
+use crate::open::cluster::{is_zookeeper_directory, read_property};
+use crate::open::cluster_image::ClusterImage;
+use crate::open::preflight::runs_kraft;
+use crate::open::replicas::NodeReplicationState;
+use crate::options::file::{PROVIDED, VOTERS, ZOOKEEPER};
+use crate::{ids, known_lines};
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::Fact;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::broker::salvage::LoggedFailure;
+use storescope_model::server_log::explain::ExplainedLine;
 
 /// `cause` is the log line with which the startup failed.
 pub(super) fn judge(

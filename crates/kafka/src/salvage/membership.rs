@@ -1,19 +1,19 @@
 //! Reads which nodes have a copy of each partition, and which of them can be elected.
 
 use super::quorum_copy;
-use crate::broker::RecoveryOptions;
-use crate::broker::replication::{Assignment, Membership};
-use crate::contents::replicas::ReplicaState;
-use crate::decode::java;
-use crate::decode::num::{pos_of, usize_of};
-use crate::kafka::analysis::consumer::LoadedBroker;
-use crate::kafka::format::layout;
-use crate::kafka::open::cluster::read_node_id;
-use crate::kafka::open::cluster_image::ClusterImage;
-use crate::kafka::options::{MIN_IN_SYNC, REMOTE_STORAGE, REPLICATION_SETTINGS, UNCLEAN_ELECTION};
-use crate::model::result::effects::ReplicationRole;
-use crate::store::{ReadError, Store, StorePath};
+use crate::analysis::consumer::LoadedBroker;
+use crate::format::layout;
+use crate::open::cluster::read_node_id;
+use crate::open::cluster_image::ClusterImage;
+use crate::options::{MIN_IN_SYNC, REMOTE_STORAGE, REPLICATION_SETTINGS, UNCLEAN_ELECTION};
 use std::collections::BTreeMap;
+use storescope_bytes::decode::java;
+use storescope_bytes::decode::num::{pos_of, usize_of};
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::broker::replication::{Assignment, Membership};
+use storescope_model::contents::replicas::ReplicaState;
+use storescope_model::result::effects::ReplicationRole;
 
 pub(super) fn read(store: &Store, options: &RecoveryOptions) -> Result<Membership, ReadError> {
     let image = ClusterImage::read_past_damage(store)?;

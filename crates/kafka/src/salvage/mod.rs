@@ -17,27 +17,27 @@ use super::analysis::consumer::LoadedBroker;
 use super::analysis::history_patterns;
 use super::format::layout::{LOCK, META_PROPERTIES};
 use super::startup::batches::read_small_file;
-use crate::broker::repaired_copy::CopyLayout;
-use crate::broker::replication::{Membership, QuorumCopy};
-use crate::broker::salvage::{
+use crate::ids;
+use std::collections::BTreeMap;
+use storescope_bytes::decode::properties::properties;
+use storescope_bytes::store::spliced::SplicedFile;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::repaired_copy::CopyLayout;
+use storescope_model::broker::replication::{Membership, QuorumCopy};
+use storescope_model::broker::salvage::{
     ExportSelection, ExportSummary, GroupIdentity, LogCopies, LoggedFailure, Salvager,
 };
-use crate::broker::staging::Staging;
-use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::contents::log_records::{LogPoint, LogRecord};
-use crate::contents::replicas::ReplicaState;
-use crate::decode::properties::properties;
-use crate::facts;
-use crate::kafka::ids;
-use crate::model::history::MAX_LISTED;
-use crate::model::result::damage::RecordInspection;
-use crate::model::result::plan::Plan;
-use crate::model::{Facts, Finding, Progress, Scope, Severity};
-use crate::server_log;
-use crate::server_log::explain::ExplainedLine;
-use crate::store::spliced::SplicedFile;
-use crate::store::{ReadError, Store, StorePath};
-use std::collections::BTreeMap;
+use storescope_model::broker::staging::Staging;
+use storescope_model::broker::{RecoveryOptions, RecoveryResult};
+use storescope_model::contents::log_records::{LogPoint, LogRecord};
+use storescope_model::contents::replicas::ReplicaState;
+use storescope_model::facts;
+use storescope_model::history::MAX_LISTED;
+use storescope_model::result::damage::RecordInspection;
+use storescope_model::result::plan::Plan;
+use storescope_model::server_log;
+use storescope_model::server_log::explain::ExplainedLine;
+use storescope_model::{Facts, Finding, Progress, Scope, Severity};
 
 pub(super) struct KafkaSalvager;
 

@@ -1,22 +1,22 @@
 //! Describes a node's copy of the metadata log, and puts another node's copy on a wiped controller.
 
-use crate::broker::RecoveryOptions;
-use crate::broker::replication::QuorumCopy;
-use crate::broker::staging::Staging;
-use crate::decode::java;
-use crate::kafka::format::layout::{self, SnapshotState};
-use crate::kafka::format::quorum_state::QuorumState;
-use crate::kafka::open::cluster::{is_kraft_meta_properties, read_node_id, read_property};
-use crate::kafka::open::cluster_image::ClusterImage;
-use crate::kafka::open::directories::metadata_directory;
-use crate::kafka::open::missing_directories::missing_directories_finding;
-use crate::kafka::open::preflight::has_role;
-use crate::kafka::open::replicas::read_voters;
-use crate::kafka::startup::batches::read_small_file;
-use crate::store::spliced::SplicedFile;
-use crate::store::{ReadError, Store, StorePath};
+use crate::format::layout::{self, SnapshotState};
+use crate::format::quorum_state::QuorumState;
+use crate::open::cluster::{is_kraft_meta_properties, read_node_id, read_property};
+use crate::open::cluster_image::ClusterImage;
+use crate::open::directories::metadata_directory;
+use crate::open::missing_directories::missing_directories_finding;
+use crate::open::preflight::has_role;
+use crate::open::replicas::read_voters;
+use crate::startup::batches::read_small_file;
 use serde_json::json;
 use std::collections::BTreeMap;
+use storescope_bytes::decode::java;
+use storescope_bytes::store::spliced::SplicedFile;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::broker::replication::QuorumCopy;
+use storescope_model::broker::staging::Staging;
 
 /// `image` is the content of the node's metadata log.
 pub(super) fn describe(

@@ -4,21 +4,23 @@
 //! A broker that starts without one of its directories creates that directory's partitions again,
 //! empty. A value for `log.dirs` is therefore given only if it is known to be complete.
 
-use crate::broker::RecoveryOptions;
-use crate::broker::repaired_copy::{CopyLayout, PathEntry, PathSetting, PlannedDirectory};
-use crate::kafka::format::checkpoint;
-use crate::kafka::format::layout::{self, DirSuffix};
-use crate::kafka::open::cluster::read_node_id;
-use crate::kafka::open::cluster_image::ClusterImage;
-use crate::kafka::open::directories::{
+use crate::format::checkpoint;
+use crate::format::layout::{self, DirSuffix};
+use crate::open::cluster::read_node_id;
+use crate::open::cluster_image::ClusterImage;
+use crate::open::directories::{
     CHECKPOINTS, common_suffix_len, is_same_path, metadata_directory, read_offset_checkpoint,
 };
-use crate::kafka::options::file::split_list;
-use crate::kafka::startup::batches::read_small_file;
-use crate::model::edit::{self, Edit};
-use crate::model::result::plan::Plan;
-use crate::store::{ReadError, Store, StorePath};
+use crate::options::file::split_list;
+use crate::startup::batches::read_small_file;
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::broker::repaired_copy::{
+    CopyLayout, PathEntry, PathSetting, PlannedDirectory,
+};
+use storescope_model::edit::{self, Edit};
+use storescope_model::result::plan::Plan;
 
 const LOG_DIRS: &str = "log.dirs";
 const METADATA_LOG_DIR: &str = "metadata.log.dir";

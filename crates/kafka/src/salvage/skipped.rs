@@ -3,11 +3,11 @@
 //! Offsets do not show damage in a compacted log or at the end of a log, and bytes do not show a
 //! segment's zeroed end. Both are therefore counted, and the higher count is taken.
 
-use crate::kafka::analysis::offset_evidence::InputSegment;
-use crate::kafka::startup::batches::LocatedBatchHeader;
-use crate::store::find::end_of_data;
-use crate::store::{ReadError, StorePath};
+use crate::analysis::offset_evidence::InputSegment;
+use crate::startup::batches::LocatedBatchHeader;
 use std::collections::BTreeMap;
+use storescope_bytes::store::find::end_of_data;
+use storescope_bytes::store::{ReadError, StorePath};
 
 #[derive(Default)]
 pub(super) struct SkippedRanges {

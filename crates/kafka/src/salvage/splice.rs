@@ -4,17 +4,17 @@
 //! clean shutdown (`LogLoader#loadSegmentFiles`), which also rebuilds its transaction index, its
 //! epochs and the producers' state.
 
-use crate::broker::replication::{PieceOrigin, Splice, end_of};
-use crate::broker::staging::Staging;
-use crate::decode::Cursor;
-use crate::decode::num::{java_int, pos_of, u64_of, usize_of};
-use crate::kafka::analysis::offset_evidence::InputSegment;
-use crate::kafka::format::batch::{HEADER_U64, LOG_OVERHEAD};
-use crate::kafka::format::{checkpoint, layout};
-use crate::model::Location;
-use crate::store::spliced::{FileSlice, SplicedFile};
-use crate::store::{ReadAt, ReadError, Store, StorePath};
+use crate::analysis::offset_evidence::InputSegment;
+use crate::format::batch::{HEADER_U64, LOG_OVERHEAD};
+use crate::format::{checkpoint, layout};
 use std::collections::BTreeMap;
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::{java_int, pos_of, u64_of, usize_of};
+use storescope_bytes::store::spliced::{FileSlice, SplicedFile};
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_model::Location;
+use storescope_model::broker::replication::{PieceOrigin, Splice, end_of};
+use storescope_model::broker::staging::Staging;
 
 /// The most bytes, and the most offsets, of a segment that grows. An index holds both in 31 bits.
 const MAX_SEGMENT_SPAN: u64 = 1 << 30;

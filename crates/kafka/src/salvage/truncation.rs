@@ -8,28 +8,28 @@
 //! A single 3.x node keeps its epoch after a crash. There the evidence is a group whose committed
 //! offset went back, while the record that it had consumed last is newer than that commit.
 
-use crate::broker::RecoveryOptions;
-use crate::contents::rows::RecoveredLogState;
-use crate::decode::num::pos_of;
-use crate::facts;
-use crate::kafka::analysis::offset_evidence::{self, InputSegment};
-use crate::kafka::contents::segment_log::SegmentLookup;
-use crate::kafka::contents::walk::{
+use crate::analysis::offset_evidence::{self, InputSegment};
+use crate::contents::segment_log::SegmentLookup;
+use crate::contents::walk::{
     SegmentItem, decode_batch_records, list_segment_files, none_if_thrown, requested_release,
 };
-use crate::kafka::format::group_record::{self, GroupValue};
-use crate::kafka::format::layout::{self, GROUPS_TOPIC};
-use crate::kafka::format::record::Record;
-use crate::kafka::format::schema;
-use crate::kafka::ids;
-use crate::kafka::open::leader_epochs::LeaderEpochs;
-use crate::kafka::release::SegmentReadMode;
-use crate::kafka::startup::batches::BatchReader;
-use crate::model::history::MAX_LISTED;
-use crate::model::replay::trace::StoreSnapshotPoint;
-use crate::model::{Fact, Finding, Location, Scope, Severity};
-use crate::store::{ReadError, Store, StorePath};
+use crate::format::group_record::{self, GroupValue};
+use crate::format::layout::{self, GROUPS_TOPIC};
+use crate::format::record::Record;
+use crate::format::schema;
+use crate::ids;
+use crate::open::leader_epochs::LeaderEpochs;
+use crate::release::SegmentReadMode;
+use crate::startup::batches::BatchReader;
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::contents::rows::RecoveredLogState;
+use storescope_model::facts;
+use storescope_model::history::MAX_LISTED;
+use storescope_model::replay::trace::StoreSnapshotPoint;
+use storescope_model::{Fact, Finding, Location, Scope, Severity};
 
 /// Record timestamps come from the producer's clock, which may be ahead of the broker's by this
 /// much.

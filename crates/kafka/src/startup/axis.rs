@@ -3,12 +3,12 @@
 //! has its own, and a batch of any size can hold one offset or thousands.
 
 use super::load_log::PartitionLog;
-use crate::decode::num::long_of;
-use crate::kafka::format::layout;
-use crate::model::replay::map::{Lane, LaneKind, MapFile, StoreMap};
-use crate::model::replay::trace::{Change, LaneEnd, LaneMove};
-use crate::store::{Store, StorePath};
+use crate::format::layout;
 use std::collections::BTreeMap;
+use storescope_bytes::decode::num::long_of;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::replay::map::{Lane, LaneKind, MapFile, StoreMap};
+use storescope_model::replay::trace::{Change, LaneEnd, LaneMove};
 
 /// The position of every segment file in the diagram of the store's files, where all segments are
 /// drawn end to end on one byte axis.

@@ -3,18 +3,18 @@
 
 use super::parallel_crc::{BatchScanner, VerifiedBatches};
 use super::{BrokerException, ExceptionDetails, StartupResult, fatal_exception_at};
-use crate::decode::num::{u64_of, usize_of};
-use crate::facts;
-use crate::kafka::format::batch::{self, BatchHeader, TruncatedFieldError};
-use crate::kafka::format::compression::ZstdTrailingBytesHandling;
-use crate::kafka::format::legacy::{self, LegacyMessage};
-use crate::kafka::format::metadata_record;
-use crate::kafka::format::record::{self, DecodedRecords, Record, RecordError};
-use crate::kafka::release::SegmentReadMode;
-use crate::kafka::rules;
-use crate::model::{Fact, Location};
-use crate::store::{PAGE, ReadAt, ReadError, ReadWindow, StorePath};
+use crate::format::batch::{self, BatchHeader, TruncatedFieldError};
+use crate::format::compression::ZstdTrailingBytesHandling;
+use crate::format::legacy::{self, LegacyMessage};
+use crate::format::metadata_record;
+use crate::format::record::{self, DecodedRecords, Record, RecordError};
+use crate::release::SegmentReadMode;
+use crate::rules;
 use std::ops::Range;
+use storescope_bytes::decode::num::{u64_of, usize_of};
+use storescope_bytes::store::{PAGE, ReadAt, ReadError, ReadWindow, StorePath};
+use storescope_model::facts;
+use storescope_model::{Fact, Location};
 
 /// The position and header of a record batch or of a top-level legacy message.
 #[derive(Clone, Debug)]

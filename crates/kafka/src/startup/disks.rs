@@ -5,8 +5,8 @@
 //! deletes them all.
 
 use super::StartupContext;
-use crate::kafka::format::layout::{self, DirSuffix};
-use crate::store::{Store, StorePath};
+use crate::format::layout::{self, DirSuffix};
+use storescope_bytes::store::{Store, StorePath};
 
 /// Returns the log directory that holds `partition`, if the store has several. A repair may have
 /// removed the suffix of the partition's folder.

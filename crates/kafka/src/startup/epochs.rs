@@ -2,13 +2,13 @@
 //! `leader-epoch-checkpoint`.
 
 use super::{BrokerException, ExceptionDetails, StartupContext, StartupResult, fatal_exception_at};
-use crate::facts;
-use crate::kafka::format::checkpoint::{self, TextFileError, epoch_entry};
-use crate::kafka::format::layout;
-use crate::kafka::release::LeaderEpochLoadingMode;
-use crate::kafka::rules;
-use crate::model::{Facts, Location, Rule};
-use crate::store::StorePath;
+use crate::format::checkpoint::{self, TextFileError, epoch_entry};
+use crate::format::layout;
+use crate::release::LeaderEpochLoadingMode;
+use crate::rules;
+use storescope_bytes::store::StorePath;
+use storescope_model::facts;
+use storescope_model::{Facts, Location, Rule};
 
 /// The leader epoch cache of one partition.
 pub(crate) struct LeaderEpochs {

@@ -7,16 +7,16 @@
 
 use super::batches::read_small_file;
 use super::{BrokerException, ExceptionDetails, StartupResult, fatal_exception_at};
-use crate::decode::Cursor;
-use crate::decode::num::{java_int, long_of, pos_of, u64_of, usize_of};
-use crate::facts;
-use crate::kafka::format::index::{ABORTED_TXN, AbortedTxn, OFFSET_ENTRY, TIME_ENTRY, aborted_txn};
-use crate::kafka::release::OffsetIndexMode;
-use crate::kafka::rules;
-use crate::model::Location;
-use crate::store::overlay::{FileNo, Overlay, WrittenPrefix};
-use crate::store::{ReadError, StorePath};
+use crate::format::index::{ABORTED_TXN, AbortedTxn, OFFSET_ENTRY, TIME_ENTRY, aborted_txn};
+use crate::release::OffsetIndexMode;
+use crate::rules;
 use std::cmp::Ordering;
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::{java_int, long_of, pos_of, u64_of, usize_of};
+use storescope_bytes::store::overlay::{FileNo, Overlay, WrittenPrefix};
+use storescope_bytes::store::{ReadError, StorePath};
+use storescope_model::Location;
+use storescope_model::facts;
 
 /// The size of the section at the end of an index that newer releases search first
 /// (`AbstractIndex.warmEntries`).

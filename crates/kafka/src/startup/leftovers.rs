@@ -5,12 +5,12 @@ use super::load_log::{EpochRecovery, LogLoader};
 use super::segment::{LogSegment, segment_base_offsets_between};
 use super::server_log;
 use super::{StartupContext, StartupResult};
-use crate::facts;
-use crate::kafka::format::layout;
-use crate::kafka::release::SwapFileHandling;
-use crate::kafka::rules;
-use crate::model::{Fact, Location, Rule};
+use crate::format::layout;
+use crate::release::SwapFileHandling;
+use crate::rules;
 use std::ops::Range;
+use storescope_model::facts;
+use storescope_model::{Fact, Location, Rule};
 
 impl LogLoader {
     /// Reproduces `removeTempFilesAndCollectSwapFiles`: deletes `.deleted` and `.cleaned` files,

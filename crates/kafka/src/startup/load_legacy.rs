@@ -9,13 +9,13 @@ use super::server_log;
 use super::{
     BrokerException, ExceptionDetails, StartupContext, StartupResult, bad_file_name_exception,
 };
-use crate::decode::java;
-use crate::facts;
-use crate::kafka::format::layout::{self, DirSuffix, PartitionDirName};
-use crate::kafka::release::{LegacyReleaseBehavior, OffsetIndexMode};
-use crate::kafka::rules;
-use crate::model::{Facts, Location};
-use crate::store::StorePath;
+use crate::format::layout::{self, DirSuffix, PartitionDirName};
+use crate::release::{LegacyReleaseBehavior, OffsetIndexMode};
+use crate::rules;
+use storescope_bytes::decode::java;
+use storescope_bytes::store::StorePath;
+use storescope_model::facts;
+use storescope_model::{Facts, Location};
 
 impl PartitionLog {
     /// Loads a partition's log as releases before 0.11 do.

@@ -16,14 +16,14 @@ use super::{
     BrokerException, ExceptionDetails, StartupContext, StartupResult, bad_file_name_exception,
     fatal_exception_at,
 };
-use crate::decode::num::long_len;
-use crate::facts;
-use crate::kafka::format::layout::{self, DirSuffix, PartitionDirName};
-use crate::kafka::options::SegmentConfig;
-use crate::kafka::release::{IndexMmapTiming, SwapFileHandling};
-use crate::kafka::rules;
-use crate::model::{Facts, Location, Rule};
-use crate::store::StorePath;
+use crate::format::layout::{self, DirSuffix, PartitionDirName};
+use crate::options::SegmentConfig;
+use crate::release::{IndexMmapTiming, SwapFileHandling};
+use crate::rules;
+use storescope_bytes::decode::num::long_len;
+use storescope_bytes::store::StorePath;
+use storescope_model::facts;
+use storescope_model::{Facts, Location, Rule};
 
 /// A partition's log once it is loaded.
 pub(crate) struct PartitionLog {

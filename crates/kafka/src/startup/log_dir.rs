@@ -7,14 +7,14 @@ use super::observations::{CheckpointOffsets, LoadFailure, OffsetCheckpoint, Part
 use super::segment::segment_base_offsets_between;
 use super::{BrokerException, ExceptionDetails, StartupContext, StartupResult};
 use super::{disks, server_log};
-use crate::facts;
-use crate::kafka::format::checkpoint::{self, TextFileError, offset_entry};
-use crate::kafka::format::layout::{self, DirSuffix, PartitionDirName};
-use crate::kafka::release::{DeletedDirParsing, ReleaseBehavior};
-use crate::kafka::rules;
-use crate::model::{Fact, Location, Rule};
-use crate::store::{Store, StorePath};
+use crate::format::checkpoint::{self, TextFileError, offset_entry};
+use crate::format::layout::{self, DirSuffix, PartitionDirName};
+use crate::release::{DeletedDirParsing, ReleaseBehavior};
+use crate::rules;
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::facts;
+use storescope_model::{Fact, Location, Rule};
 
 /// A partition folder with its parsed name, or with the exception that loading it will throw.
 type PartitionDir = (StorePath, Result<PartitionDirName, ExceptionDetails>);

@@ -13,19 +13,19 @@ use super::{
     BrokerException, ExceptionDetails, StartupContext, StartupResult, bad_file_name_exception,
     fatal_exception_at,
 };
-use crate::facts;
-use crate::kafka::format::batch::{BatchHeader, HEADER_TO_MAGIC};
-use crate::kafka::format::layout::{
+use crate::format::batch::{BatchHeader, HEADER_TO_MAGIC};
+use crate::format::layout::{
     self, DirSuffix, METADATA_TOPIC_ID, PartitionDirName, RaftSnapshotName, SnapshotState,
 };
-use crate::kafka::format::quorum_state::QuorumState;
-use crate::kafka::format::{legacy, metadata_record};
-use crate::kafka::options::SegmentConfig;
-use crate::kafka::release::SupportedRelease;
-use crate::kafka::rules;
-use crate::model::{Facts, Location, Rule};
-use crate::store::{ReadAt, StorePath};
+use crate::format::quorum_state::QuorumState;
+use crate::format::{legacy, metadata_record};
+use crate::options::SegmentConfig;
+use crate::release::SupportedRelease;
+use crate::rules;
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::store::{ReadAt, StorePath};
+use storescope_model::facts;
+use storescope_model::{Facts, Location, Rule};
 
 /// The state from which the metadata log is loaded. Kafka ignores the clean shutdown file and the
 /// checkpoints for this log, so all its segments are always recovered.

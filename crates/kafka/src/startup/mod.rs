@@ -32,7 +32,7 @@ pub(crate) mod load_log;
 pub(crate) mod log_dir;
 pub(crate) mod metadata_log;
 pub(crate) mod observations;
-pub(crate) mod parallel_crc;
+pub mod parallel_crc;
 pub(crate) mod partition_metadata;
 pub(crate) mod producers;
 pub(crate) mod rebuild_producers;
@@ -43,19 +43,19 @@ use super::format::checkpoint::TextFileError;
 use super::options::Settings;
 use super::release::{ReleaseBehavior, SupportedRelease};
 use super::rules;
-use crate::decode::text::is_utf16;
-use crate::facts;
-use crate::model::replay::trace::{Change, TraceRecorder};
-use crate::model::result::outcome::EntryCounts;
-use crate::model::versions::release::ActiveRules;
-use crate::model::{Fact, Facts, Location, Progress, Rule};
-use crate::server_log::PendingLogLines;
-use crate::store::overlay::{FileNo, Overlay};
-use crate::store::{ReadError, Store, StorePath};
 use axis::SegmentDiagramLayout;
 use load_log::PartitionLog;
 use observations::StartupObservations;
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::decode::text::is_utf16;
+use storescope_bytes::store::overlay::{FileNo, Overlay};
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::facts;
+use storescope_model::replay::trace::{Change, TraceRecorder};
+use storescope_model::result::outcome::EntryCounts;
+use storescope_model::server_log::PendingLogLines;
+use storescope_model::versions::release::ActiveRules;
+use storescope_model::{Fact, Facts, Location, Progress, Rule};
 
 /// The details of a simulated broker exception: the branch of the broker's code that threw
 /// (`rule`), the file location, and the values for the error message (`facts`).

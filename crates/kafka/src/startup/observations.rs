@@ -2,10 +2,10 @@
 //! longer shows.
 
 use super::StartupContext;
-use crate::model::Rule;
-use crate::store::{ReadAt, StorePath};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
+use storescope_bytes::store::{ReadAt, StorePath};
+use storescope_model::Rule;
 
 /// What a simulated startup read and did, kept for the later analysis because the broker's final
 /// state no longer shows it.

@@ -6,14 +6,14 @@
 //! checksum. The sequential scan decides whether it reaches that position, and reads the batch
 //! itself if there is no result.
 
-use crate::decode::num::{u64_of, usize_of};
-use crate::kafka::format::batch::{self, BatchHeader};
-use crate::kafka::format::record;
-use crate::store::ReadAt;
-use crate::store::stripes::{
+use crate::format::batch::{self, BatchHeader};
+use crate::format::record;
+use std::ops::Range;
+use storescope_bytes::decode::num::{u64_of, usize_of};
+use storescope_bytes::store::ReadAt;
+use storescope_bytes::store::stripes::{
     MAX_RECORD_BYTES, ParallelScan, RecordScanner, ScanBuffer, ScanProgress, VerifiedRecordRange,
 };
-use std::ops::Range;
 
 /// The size of the scan's output for a data batch: a flag byte and the header.
 const DATA_NOTE_BYTES: usize = 1 + batch::HEADER;
@@ -149,7 +149,7 @@ fn bytes_to_copy(header: &BatchHeader, size: usize) -> usize {
 /// Scans a slice of a segment for v2 batches with a valid checksum. For each it outputs a flag byte
 /// for [`VerifiedBatches::has_record_for_every_offset`], and the header.
 #[derive(Clone, Copy, Default)]
-pub(crate) struct BatchScanner {
+pub struct BatchScanner {
     /// Whether compressed batches are decoded too. That is many times slower than verifying them,
     /// and only a consumer needs it.
     pub decompresses: bool,
@@ -249,7 +249,7 @@ pub(crate) fn has_consistent_header(header: &BatchHeader) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::store::stripes::tests::ThreadedFile;
+    use storescope_bytes::store::stripes::tests::ThreadedFile;
 
     fn batch_around(records: &[u8]) -> Vec<u8> {
         batch_with(0, records)

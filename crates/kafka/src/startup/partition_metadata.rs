@@ -2,11 +2,11 @@
 
 use super::batches::read_small_file;
 use super::{BrokerException, ExceptionDetails, StartupContext, StartupResult, fatal_exception_at};
-use crate::kafka::format::checkpoint::{self, PartitionMetadataError};
-use crate::kafka::format::layout;
-use crate::kafka::rules;
-use crate::model::Location;
-use crate::store::StorePath;
+use crate::format::checkpoint::{self, PartitionMetadataError};
+use crate::format::layout;
+use crate::rules;
+use storescope_bytes::store::StorePath;
+use storescope_model::Location;
 
 /// Returns the topic id, or `None` if the partition has no `partition.metadata`
 /// (`PartitionMetadataFile.read`).

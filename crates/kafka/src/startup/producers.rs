@@ -7,18 +7,18 @@ use super::batches::{
 };
 use super::segment::Segments;
 use super::{BrokerException, ExceptionDetails, StartupContext, StartupResult, fatal_exception_at};
-use crate::decode::num::{java_int, u64_of};
-use crate::facts;
-use crate::kafka::format::batch::{CONTROL, NO_SEQUENCE, TRANSACTIONAL};
-use crate::kafka::format::index::AbortedTxn;
-use crate::kafka::format::layout;
-use crate::kafka::format::record::{Record, end_marker};
-use crate::kafka::format::snapshot::{self, SnapshotEntry, SnapshotError};
-use crate::kafka::release::{ProducerHashTableKind, ProducerQuirks};
-use crate::kafka::rules;
-use crate::model::{Fact, Location};
-use crate::store::StorePath;
+use crate::format::batch::{CONTROL, NO_SEQUENCE, TRANSACTIONAL};
+use crate::format::index::AbortedTxn;
+use crate::format::layout;
+use crate::format::record::{Record, end_marker};
+use crate::format::snapshot::{self, SnapshotEntry, SnapshotError};
+use crate::release::{ProducerHashTableKind, ProducerQuirks};
+use crate::rules;
 use std::collections::{BTreeMap, VecDeque};
+use storescope_bytes::decode::num::{java_int, u64_of};
+use storescope_bytes::store::StorePath;
+use storescope_model::facts;
+use storescope_model::{Fact, Location};
 
 /// The number of recent batches that are kept per producer to detect duplicates.
 pub(super) const BATCHES_KEPT: usize = 5;
@@ -602,7 +602,7 @@ impl ProducerState {
         &mut self,
         broker: &mut StartupContext<'_>,
         offset: i64,
-        rule: &'static crate::model::Rule,
+        rule: &'static storescope_model::Rule,
     ) {
         let path = self.snapshots.get(&offset).cloned();
         if self.remove_snapshot(broker, offset)
@@ -816,7 +816,7 @@ fn handle_corrupt_snapshot(
     Ok(())
 }
 
-fn corrupt_snapshot_message_args(path: &StorePath, bad: SnapshotError) -> crate::model::Facts {
+fn corrupt_snapshot_message_args(path: &StorePath, bad: SnapshotError) -> storescope_model::Facts {
     let mut facts = facts! { path = path };
     match bad {
         SnapshotError::Cut => {

@@ -5,14 +5,14 @@ use super::producers::{ProducerAppendInfo, ProducerState};
 use super::segment::{LogSegment, Segments, segment_base_offsets_between};
 use super::server_log;
 use super::{StartupContext, StartupResult, fatal_exception_at};
-use crate::facts;
-use crate::kafka::format::batch::NO_PRODUCER_ID;
-use crate::kafka::release::ReplaySnapshotPolicy;
-use crate::kafka::rules;
-use crate::model::Location;
-use crate::store::StorePath;
+use crate::format::batch::NO_PRODUCER_ID;
+use crate::release::ReplaySnapshotPolicy;
+use crate::rules;
 use std::collections::BTreeMap;
 use std::ops::Range;
+use storescope_bytes::store::StorePath;
+use storescope_model::Location;
+use storescope_model::facts;
 
 /// The fetch size that the broker passes for no limit: Java's `Integer.MAX_VALUE`.
 const UNLIMITED_FETCH_BYTES: u64 = JAVA_INT_MAX;

@@ -1,7 +1,7 @@
 //! The lines that the broker writes to `server.log` during startup, so that a real log line can be
 //! matched to a simulated step. Most lines are logged when a recovery rule applies, and the startup
 //! code logs the others explicitly. Each line has the wording of its release (see
-//! [`crate::server_log`]).
+//! [`storescope_model::server_log`]).
 //!
 //! These placeholders come from the step's path: `{loader}` is the logger prefix, `{dir}` the
 //! partition folder, `{partition}` its name without a suffix, `{name}` the file name and `{base}`
@@ -11,13 +11,13 @@
 //! included.
 
 use super::StartupContext;
-use crate::kafka::format::layout::{self, DirSuffix};
-use crate::kafka::release::SupportedRelease;
-use crate::kafka::rules;
-use crate::model::replay::trace::LogLevel;
-use crate::model::{Fact, Facts, Rule};
-use crate::server_log::{self, LogTemplate};
-use crate::store::StorePath;
+use crate::format::layout::{self, DirSuffix};
+use crate::release::SupportedRelease;
+use crate::rules;
+use storescope_bytes::store::StorePath;
+use storescope_model::replay::trace::LogLevel;
+use storescope_model::server_log::{self, LogTemplate};
+use storescope_model::{Fact, Facts, Rule};
 
 /// The name of the broker's application log.
 pub const NAME: &str = "server.log";

@@ -8,19 +8,19 @@
 //! clean shutdown adds those that are due.
 
 use super::batch::{BatchHeaderFields, encode_batch};
-use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
-use crate::decode::num::long_len;
-use crate::kafka::analysis::recover_without;
-use crate::kafka::format::checkpoint::{self, offset_entry};
-use crate::kafka::format::layout;
-use crate::kafka::format::record::Record;
-use crate::kafka::open::detect_version::detect_release;
-use crate::kafka::release::Release;
-use crate::kafka::startup::batches::{BatchReader, read_small_file};
-use crate::kafka::startup::none_if_thrown;
-use crate::model::edit::{self, Edit, HexBytes};
-use crate::model::lab_action::{SimulatedMessageSpec, WriteStage};
-use crate::store::{ReadError, Store, StorePath};
+use crate::analysis::recover_without;
+use crate::format::checkpoint::{self, offset_entry};
+use crate::format::layout;
+use crate::format::record::Record;
+use crate::open::detect_version::detect_release;
+use crate::release::Release;
+use crate::startup::batches::{BatchReader, read_small_file};
+use crate::startup::none_if_thrown;
+use storescope_bytes::decode::num::long_len;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::{BadRequest, RecoveryOptions, RecoveryResult};
+use storescope_model::edit::{self, Edit, HexBytes};
+use storescope_model::lab_action::{SimulatedMessageSpec, WriteStage};
 
 /// Returns the edits that remove all partitions and leave the files of a clean shutdown.
 pub fn edits_to_empty(store: &Store) -> Vec<Edit> {
@@ -39,7 +39,7 @@ pub fn edits_to_empty(store: &Store) -> Vec<Edit> {
 }
 
 /// Returns the edit that writes a log of committed offsets with one commit, for partition 0 of
-/// `topic`. [`crate::kafka::format::group_record`] describes the record. Returns `None` if a name
+/// `topic`. [`crate::format::group_record`] describes the record. Returns `None` if a name
 /// is too long.
 pub(crate) fn first_commit_edit(group: &str, topic: &str, offset: i64) -> Option<Edit> {
     const KEY_TYPE: i16 = 1;

@@ -1,10 +1,10 @@
-//! Encodes a v2 record batch. [`crate::kafka::format::batch`] and [`crate::kafka::format::record`]
+//! Encodes a v2 record batch. [`crate::format::batch`] and [`crate::format::record`]
 //! describe the layout.
 
-use crate::decode::num::{u64_of, usize_of};
-use crate::kafka::format::batch::{CRC_POSITION, HEADER, LOG_OVERHEAD, computed_crc};
-use crate::kafka::format::record::Record;
-use crate::kafka::format::varint::{put_varint, put_varlong};
+use crate::format::batch::{CRC_POSITION, HEADER, LOG_OVERHEAD, computed_crc};
+use crate::format::record::Record;
+use crate::format::varint::{put_varint, put_varlong};
+use storescope_bytes::decode::num::{u64_of, usize_of};
 
 /// The header fields of a batch that do not derive from its records.
 #[derive(Clone, Copy, Debug)]

@@ -5,17 +5,17 @@
 //! Each partition is flushed independently, so the other partitions are assumed to be fully on
 //! disk.
 //!
-//! [`crate::model::lab_action::SurvivingPages`] decides which unflushed pages survive. Indexes
+//! [`storescope_model::lab_action::SurvivingPages`] decides which unflushed pages survive. Indexes
 //! are assumed to be on disk, because recovering a segment rebuilds them.
 
-use crate::kafka::format::checkpoint::{self, offset_entry};
-use crate::kafka::format::layout;
-use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader, read_small_file};
-use crate::kafka::startup::disks;
-use crate::kafka::startup::none_if_thrown;
-use crate::model::Location;
-use crate::model::lab_action::UnflushedRange;
-use crate::store::{ReadAt, ReadError, Store, StorePath};
+use crate::format::checkpoint::{self, offset_entry};
+use crate::format::layout;
+use crate::startup::batches::{BatchReader, LocatedBatchHeader, read_small_file};
+use crate::startup::disks;
+use crate::startup::none_if_thrown;
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_model::Location;
+use storescope_model::lab_action::UnflushedRange;
 
 /// Returns the byte ranges from the batch at `location` to the end of its partition. Returns
 /// nothing if there is no batch, or if a clean shutdown or the recovery point shows that it is

@@ -1,16 +1,16 @@
 //! The broker-specific analysis that storescope needs to recommend an action for a store.
 
 use super::{RecoveryOptions, RecoveryResult};
-use crate::model::ids::node_roles;
-use crate::model::result::basis::{Premise, PremiseState};
-use crate::model::result::claim::Claim;
-use crate::model::result::destruction::{Deletion, DestructionRules};
-use crate::model::result::effects::StartupSideEffects;
-use crate::model::result::losses::Loss;
-use crate::model::result::plan::{ManualPrerequisite, Repair};
-use crate::model::{Finding, Progress};
-use crate::store::{ReadError, Store, StorePath};
+use crate::ids::node_roles;
+use crate::result::basis::{Premise, PremiseState};
+use crate::result::claim::Claim;
+use crate::result::destruction::{Deletion, DestructionRules};
+use crate::result::effects::StartupSideEffects;
+use crate::result::losses::Loss;
+use crate::result::plan::{ManualPrerequisite, Repair};
+use crate::{Finding, Progress};
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::store::{ReadError, Store, StorePath};
 
 /// Reads the log, and passes each message that a startup loses to the given function.
 pub type LossSearch<'a> = &'a mut dyn FnMut(&mut dyn FnMut(Loss)) -> Result<(), ReadError>;
@@ -144,13 +144,13 @@ pub trait StartupImpactAnalyzer {
 
 /// A deletion of intact messages that frees a full disk. It is offered, and never advised.
 pub struct SpaceRelease {
-    pub(crate) repair: Repair,
-    pub(crate) bytes: u64,
+    pub repair: Repair,
+    pub bytes: u64,
     /// Says what is deleted.
-    pub(crate) note: Finding,
+    pub note: Finding,
 }
 
-/// The part of a [`Basis`](crate::model::result::basis::Basis) that differs from broker to
+/// The part of a [`Basis`](crate::result::basis::Basis) that differs from broker to
 /// broker.
 pub struct BrokerPremises {
     pub role: Premise,
@@ -238,7 +238,7 @@ pub struct StartupImpact {
 }
 
 impl StartupImpact {
-    pub(crate) fn findings_mut(&mut self) -> impl Iterator<Item = &mut Finding> {
+    pub fn findings_mut(&mut self) -> impl Iterator<Item = &mut Finding> {
         let lists = [
             &mut self.notes,
             &mut self.findings,

@@ -1,12 +1,12 @@
 //! The settings that a broker's configuration file or a capsule supplies.
 
-use crate::decode::num::usize_of;
-use crate::decode::properties::stored_settings;
 use crate::facts;
-use crate::model::{Finding, Severity, ids};
-use crate::store::{ReadAt, StorePath};
+use crate::{Finding, Severity, ids};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::decode::num::usize_of;
+use storescope_bytes::decode::properties::stored_settings;
+use storescope_bytes::store::{ReadAt, StorePath};
 
 /// The settings from a broker's configuration file, or from a capsule (a saved analysis).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -41,7 +41,7 @@ impl BrokerConf {
     }
 
     /// Returns the bytes of a possible configuration file, unless it is too large or unreadable.
-    pub(crate) fn read_text(file: &dyn ReadAt, max_bytes: u64) -> Option<Vec<u8>> {
+    pub fn read_text(file: &dyn ReadAt, max_bytes: u64) -> Option<Vec<u8>> {
         if file.size() > max_bytes {
             return None;
         }
@@ -66,7 +66,7 @@ impl BrokerConf {
 
 impl Finding {
     /// Limits the result, because a setting has a value whose effect is not simulated.
-    pub(crate) fn unsimulated_setting(key: &'static str) -> Self {
+    pub fn unsimulated_setting(key: &'static str) -> Self {
         let facts = facts! { key = key };
         Self::new(ids::SETTING_NOT_FOLLOWED, Severity::Warning, None, facts).limiting()
     }

@@ -1,6 +1,6 @@
 //! The errors for invalid recovery options.
 
-use crate::model::versions::release::BadRelease;
+use crate::versions::release::BadRelease;
 use std::fmt;
 
 /// A setting with an invalid value. `takes` describes the valid values.

@@ -4,14 +4,14 @@
 //! All of them are intact there, but only the files after the faults show which can be saved.
 
 use super::{RecoveryOptions, RecoveryResult};
-use crate::model::result::losses::Loss;
-use crate::store::same_bytes::share_bytes;
-use crate::store::{ReadAt, ReadError, Store, StorePath, read_range};
+use crate::result::losses::Loss;
 use std::collections::BTreeMap;
 use std::rc::Rc;
+use storescope_bytes::store::same_bytes::share_bytes;
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath, read_range};
 
 /// The files before and after the simulated faults.
-pub(crate) struct FaultedFiles<'s> {
+pub struct FaultedFiles<'s> {
     before: &'s Store,
     after: BTreeMap<&'s StorePath, &'s Rc<dyn ReadAt>>,
 }

@@ -1,6 +1,6 @@
 //! The permissions that a broker needs on each file or folder of its store.
 
-use crate::store::StorePath;
+use storescope_bytes::store::StorePath;
 
 /// Says how a broker uses each path of one store.
 pub type RequiredAccessLookup<'s> = Box<dyn Fn(&StorePath) -> RequiredFileAccess + 's>;

@@ -3,13 +3,13 @@
 //! [`BrokerModel`] joins the six traits, one for each job.
 //!
 //! Views, reports and programs never branch on the kind of broker. Whatever they need to know about
-//! it is in the outcome: see [`crate::model::result::outcome::BrokerUsed`] and the rules that
+//! it is in the outcome: see [`crate::result::outcome::BrokerUsed`] and the rules that
 //! the steps cite.
 
 pub mod advisor;
 mod config;
 mod errors;
-pub(crate) mod faulted_files;
+pub mod faulted_files;
 mod file_use;
 pub mod identity;
 mod jobs;
@@ -28,7 +28,7 @@ pub use jobs::{
     BrokerModel, FaultSimulator, RepairProposer, StartupSimulator, StoreAnalyzer, StoreBrowser,
     StoreDetector,
 };
-pub(crate) use jobs::{Expendable, LossSearch, MessageTally};
+pub use jobs::{Expendable, LossSearch, MessageTally};
 pub use options::RecoveryOptions;
 pub use recovered::{BrowseContext, LogRecordSpan, RecordKind, RecoveryResult};
 pub use user::BrokerUnixUser;

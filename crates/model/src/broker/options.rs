@@ -1,9 +1,9 @@
 //! The options for one simulated recovery.
 
 use super::{BrokerConf, BrokerUnixUser, InstalledVersion};
-use crate::model::edit::Edit;
-use crate::model::lab_action::SimulatedWriteOrFault;
-use crate::model::{Finding, Outcome};
+use crate::edit::Edit;
+use crate::lab_action::SimulatedWriteOrFault;
+use crate::{Finding, Outcome};
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -27,11 +27,11 @@ pub struct RecoveryOptions {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at: Option<i64>,
     /// Edits to make on a copy before startup. The caller applies them with
-    /// [`crate::model::edit::apply`].
+    /// [`crate::edit::apply`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub edits: Vec<Edit>,
     /// Simulated writes and faults to apply after `edits`. The caller applies them with
-    /// [`crate::lab::faults::apply_actions`].
+    /// [`storescope_engine::lab::faults::apply_actions`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub actions: Vec<SimulatedWriteOrFault>,
     /// The keys of `settings` that come from the broker's settings file, or `None` without such a
@@ -93,7 +93,7 @@ impl RecoveryOptions {
     }
 
     /// Returns the outcome as the advice sees it; see [`Self::withholds_facts`].
-    pub(crate) fn input_for_advice<'o>(&self, outcome: &'o Outcome) -> Cow<'o, Outcome> {
+    pub fn input_for_advice<'o>(&self, outcome: &'o Outcome) -> Cow<'o, Outcome> {
         let mut outcome = Cow::Borrowed(outcome);
         if self.withholds_facts {
             let outcome = outcome.to_mut();
@@ -108,14 +108,14 @@ impl RecoveryOptions {
     }
 
     /// Prepares findings for the advice; see [`Self::withholds_facts`].
-    pub(crate) fn withhold_facts<'f>(&self, findings: impl IntoIterator<Item = &'f mut Finding>) {
+    pub fn withhold_facts<'f>(&self, findings: impl IntoIterator<Item = &'f mut Finding>) {
         for finding in findings.into_iter().take_while(|_| self.withholds_facts) {
             finding.facts.clear();
         }
     }
 
     /// Returns these options for a trial; see [`Self::is_trial`].
-    pub(crate) fn for_trial(&self) -> Self {
+    pub fn for_trial(&self) -> Self {
         Self {
             is_trial: true,
             ..self.clone()
@@ -124,19 +124,19 @@ impl RecoveryOptions {
 
     /// Returns true if the setting `key` comes from the broker's configuration file and not from
     /// the user.
-    pub(crate) fn is_set_by_config_file(&self, key: &str) -> bool {
+    pub fn is_set_by_config_file(&self, key: &str) -> bool {
         self.file_settings
             .as_ref()
             .is_some_and(|keys| keys.contains(key))
     }
 
     /// Returns the value of a setting, also of one that names the broker or its directories.
-    pub(crate) fn any_setting(&self, key: &str) -> Option<&String> {
+    pub fn any_setting(&self, key: &str) -> Option<&String> {
         self.settings.get(key).or(self.host_settings.get(key))
     }
 
     /// Sets a value for the user, so that it no longer counts as one from the settings file.
-    pub(crate) fn override_setting(&mut self, key: &str, value: &str) {
+    pub fn override_setting(&mut self, key: &str, value: &str) {
         self.settings.insert(key.to_owned(), value.to_owned());
         if let Some(keys) = &mut self.file_settings {
             keys.remove(key);

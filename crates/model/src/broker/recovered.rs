@@ -1,13 +1,13 @@
 //! The result of a simulated recovery, and the types for browsing the store afterwards.
 
 use super::RecoveryOptions;
+use crate::Location;
 use crate::contents::rows::RecoveredLogState;
-use crate::model::Location;
-use crate::model::result::outcome::{Outcome, Stage};
-use crate::store::Store;
+use crate::result::outcome::{Outcome, Stage};
 use serde::{Deserialize, Serialize};
 use std::any::Any;
 use std::rc::Rc;
+use storescope_bytes::store::Store;
 
 /// The result of a simulated recovery: the outcome, and the store after each stage.
 pub struct RecoveryResult {

@@ -1,9 +1,9 @@
 //! Describes how a plan is applied to a copy on disk: which directories are copied, and which
 //! settings point the broker at the copies.
 
-use crate::model::edit::Edit;
-use crate::model::result::plan::Plan;
-use crate::store::{Store, StorePath};
+use crate::edit::Edit;
+use crate::result::plan::Plan;
+use storescope_bytes::store::{Store, StorePath};
 
 /// The directories of a store, each with its part of a plan, and the path settings for starting the
 /// broker on the result.

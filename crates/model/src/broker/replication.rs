@@ -2,14 +2,14 @@
 
 use super::salvage::{LogEntry, LogEntryIterator, LogGap};
 use super::staging::Staging;
+use crate::Location;
 use crate::contents::filter::Filter;
-use crate::model::Location;
-use crate::model::edit::Edit;
-use crate::store::spliced::FileSlice;
-use crate::store::{ReadError, Store, StorePath};
+use crate::edit::Edit;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::ops::Range;
+use storescope_bytes::store::spliced::FileSlice;
+use storescope_bytes::store::{ReadError, Store, StorePath};
 
 /// Each epoch with the offset at which it begins, oldest first.
 pub type EpochStarts = Vec<(i64, i64)>;
@@ -94,7 +94,7 @@ pub struct Membership {
 impl Membership {
     /// Orders the copies of the metadata as Raft does. A longer one of an older epoch ends in
     /// records that were never committed.
-    pub(crate) fn metadata_position(&self) -> (i64, Option<i64>) {
+    pub fn metadata_position(&self) -> (i64, Option<i64>) {
         (self.quorum.log_epoch, self.metadata_end)
     }
 }
@@ -103,31 +103,31 @@ impl Membership {
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct QuorumCopy {
-    pub(crate) voters: Vec<String>,
+    pub voters: Vec<String>,
     /// True if the node is known to have no record of that log, not even a damaged one.
-    pub(crate) is_blank: bool,
+    pub is_blank: bool,
     /// True if only the end of the log is damaged, which a startup truncates.
-    pub(crate) has_torn_tail: bool,
+    pub has_torn_tail: bool,
     /// True if the quorum knows its voters by the IDs of their directories.
-    pub(crate) is_dynamic: bool,
+    pub is_dynamic: bool,
     /// The node's ID by its settings.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) configured_id: Option<String>,
+    pub configured_id: Option<String>,
     /// The same, if they make it a controller.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) controller_id: Option<String>,
+    pub controller_id: Option<String>,
     /// True if the node has no record of that log, and must be formatted before it can get one.
-    pub(crate) is_unformatted: bool,
+    pub is_unformatted: bool,
     /// True if nothing shows in which of the node's directories that log belongs.
-    pub(crate) has_unknown_directory: bool,
+    pub has_unknown_directory: bool,
     /// The epoch of the last record, and that of the last election.
-    pub(crate) log_epoch: i64,
-    pub(crate) election_epoch: i64,
+    pub log_epoch: i64,
+    pub election_epoch: i64,
     /// The ID of the voter that this node last followed.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) leader: Option<String>,
+    pub leader: Option<String>,
     /// The size of each file that another node would need, by its path.
-    pub(crate) files: BTreeMap<String, u64>,
+    pub files: BTreeMap<String, u64>,
 }
 
 /// What the cluster's metadata says about one log.
@@ -150,7 +150,7 @@ pub struct Assignment {
 }
 
 /// Returns the edits that copy the entries of `gap` from `source` into `log`, which is in `store`.
-pub(crate) fn edits_to_fill_gap(
+pub fn edits_to_fill_gap(
     (log, store): (&dyn LogFiles, &Store),
     gap: &LogGap,
     pieces: impl Iterator<Item = (i64, Location)>,
@@ -181,11 +181,7 @@ pub(crate) fn edits_to_fill_gap(
 }
 
 /// Returns the entries at `place`, of which the first has `offset`.
-pub(crate) fn piece_at(
-    store: &Store,
-    offset: i64,
-    place: &Location,
-) -> Option<(PieceOrigin, FileSlice)> {
+pub fn piece_at(store: &Store, offset: i64, place: &Location) -> Option<(PieceOrigin, FileSlice)> {
     let file = store.get(&place.file)?;
     let origin = PieceOrigin {
         offset,
@@ -196,12 +192,12 @@ pub(crate) fn piece_at(
     Some((origin, bytes))
 }
 
-pub(crate) fn end_of(place: &Location) -> u64 {
+pub fn end_of(place: &Location) -> u64 {
     place.offset.saturating_add(place.length)
 }
 
 /// Returns the epoch in which `offset` was written.
-pub(crate) fn epoch_at(epochs: &[(i64, i64)], offset: i64) -> Option<i64> {
+pub fn epoch_at(epochs: &[(i64, i64)], offset: i64) -> Option<i64> {
     let begun = epochs.partition_point(|(_, start)| *start <= offset);
     Some(epochs.get(begun.checked_sub(1)?)?.0)
 }

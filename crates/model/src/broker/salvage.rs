@@ -8,15 +8,15 @@ use super::{RecoveryOptions, RecoveryResult};
 use crate::contents::filter::Filter;
 use crate::contents::log_records::{LogPoint, LogRecord};
 use crate::contents::replicas::{IdentityKind, ReplicaState};
-use crate::model::edit::Edit;
-use crate::model::result::damage::RecordInspection;
-use crate::model::result::plan::Plan;
-use crate::model::{Finding, Location, Progress};
+use crate::edit::Edit;
+use crate::result::damage::RecordInspection;
+use crate::result::plan::Plan;
 use crate::server_log::explain::ExplainedLine;
-use crate::store::spliced::SplicedFile;
-use crate::store::{ReadError, Store, StorePath};
+use crate::{Finding, Location, Progress};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use storescope_bytes::store::spliced::SplicedFile;
+use storescope_bytes::store::{ReadError, Store, StorePath};
 
 /// The broker-specific operations for getting data back: exporting messages, finding earlier
 /// truncations and reading replicas.
@@ -170,7 +170,7 @@ pub trait Salvager {
         false
     }
 
-    /// Divides a plan among the store's directories. See [`crate::operations::copy_layout`].
+    /// Divides a plan among the store's directories. See [`storescope_engine::operations::copy_layout`].
     fn split_plan_by_directory<'s>(
         &self,
         store: &'s Store,
@@ -184,7 +184,6 @@ pub trait Salvager {
 
 /// What a store shows about the cause of a failed startup in the broker's log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum LoggedFailure {
     /// The simulation finds that cause for as long as it exists.
     Simulated,

@@ -1,11 +1,11 @@
 //! Changes to a store that are not written yet. Unlike a list of edits, they do not hold the new
 //! bytes in memory.
 
-use crate::model::edit::Edit;
-use crate::store::spliced::{FileSlice, SplicedFile};
-use crate::store::{ReadAt, ReadError, Store, StorePath};
+use crate::edit::Edit;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
+use storescope_bytes::store::spliced::{FileSlice, SplicedFile};
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
 
 /// A store with some of its files replaced or deleted.
 pub struct Staging {
@@ -26,7 +26,7 @@ pub struct StagedEdits {
 pub type StagedBytes = BTreeMap<(StorePath, u64), FileSlice>;
 
 impl Staging {
-    pub(crate) fn new(original: Store) -> Self {
+    pub fn new(original: Store) -> Self {
         Self {
             original,
             files: BTreeMap::new(),
@@ -34,7 +34,7 @@ impl Staging {
         }
     }
 
-    pub(crate) fn get(&self, path: &StorePath) -> Option<SplicedFile> {
+    pub fn get(&self, path: &StorePath) -> Option<SplicedFile> {
         match self.files.get(path) {
             Some(changed) => changed.clone(),
             None => self.original.get(path).map(SplicedFile::over),
@@ -42,20 +42,20 @@ impl Staging {
     }
 
     /// Creates or replaces a file. Returns true if it now differs from the original.
-    pub(crate) fn put(&mut self, path: &StorePath, file: SplicedFile) -> bool {
+    pub fn put(&mut self, path: &StorePath, file: SplicedFile) -> bool {
         let file = file.replacing(self.original.get(path));
         let differs = !file.is_unchanged();
         self.set(path, differs.then_some(Some(file)));
         differs
     }
 
-    pub(crate) fn create(&mut self, path: &StorePath, bytes: Vec<u8>) {
+    pub fn create(&mut self, path: &StorePath, bytes: Vec<u8>) {
         let mut file = SplicedFile::default();
         file.push(bytes.into());
         self.put(path, file);
     }
 
-    pub(crate) fn delete(&mut self, path: &StorePath) {
+    pub fn delete(&mut self, path: &StorePath) {
         self.set(path, self.original.get(path).map(|_| None));
     }
 
@@ -75,7 +75,7 @@ impl Staging {
     }
 
     /// Applies an edit of a single file.
-    pub(crate) fn apply(&mut self, edit: Edit) {
+    pub fn apply(&mut self, edit: Edit) {
         match edit {
             Edit::Delete { path } => self.delete(&path),
             Edit::Create { path, bytes } => self.create(&path, bytes.0),
@@ -96,11 +96,11 @@ impl Staging {
     }
 
     /// Returns the paths that have changed since the last call.
-    pub(crate) fn take_touched(&mut self) -> BTreeSet<StorePath> {
+    pub fn take_touched(&mut self) -> BTreeSet<StorePath> {
         std::mem::take(&mut self.touched)
     }
 
-    pub(crate) fn to_store(&self) -> Store {
+    pub fn to_store(&self) -> Store {
         let mut store = self.original.clone();
         for (path, file) in &self.files {
             match file {
@@ -112,7 +112,7 @@ impl Staging {
     }
 
     /// Returns the edits that turn the original into [`Self::to_store`].
-    pub(crate) fn edits(&self) -> StagedEdits {
+    pub fn edits(&self) -> StagedEdits {
         let mut staged = StagedEdits::default();
         for (path, file) in &self.files {
             match file {
@@ -151,7 +151,7 @@ impl StagedEdits {
     }
 
     /// Reads the bytes into their edits.
-    pub(crate) fn into_edits(mut self) -> Result<Vec<Edit>, ReadError> {
+    pub fn into_edits(mut self) -> Result<Vec<Edit>, ReadError> {
         for edit in &mut self.edits {
             if let Edit::Write {
                 path,

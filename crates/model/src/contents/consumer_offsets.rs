@@ -9,18 +9,18 @@
 
 use super::epochs::Epochs;
 use super::rows::Explanation;
-use crate::model::Finding;
-use crate::model::result::missed::CommittedOffsets;
-use crate::model::result::outcome::BrokerUsed;
-use crate::store::StorePath;
+use crate::Finding;
+use crate::result::missed::CommittedOffsets;
+use crate::result::outcome::BrokerUsed;
 use serde::{Deserialize, Serialize};
+use storescope_bytes::store::StorePath;
 
 /// The queues and consumer groups once the broker is ready. Unknown values are omitted, because a
 /// missing offset is not 0.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ConsumerOffsets {
-    /// Identifies the format to other programs; see [`crate::model::result::outcome::SCHEMA`].
+    /// Identifies the format to other programs; see [`crate::result::outcome::SCHEMA`].
     #[serde(default)]
     pub schema: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -46,7 +46,7 @@ pub struct ConsumerOffsets {
 
 impl ConsumerOffsets {
     /// Returns the committed offset of each group, topic and queue.
-    pub(crate) fn committed_offsets(&self) -> CommittedOffsets {
+    pub fn committed_offsets(&self) -> CommittedOffsets {
         let entry = |row: &GroupProgress| {
             let key = (row.group.clone(), row.topic.clone(), row.queue_id);
             Some((key, row.consumer_offset?))
@@ -66,7 +66,7 @@ impl ConsumerOffsets {
     }
 
     /// Counts the committed offsets that were compared with the end of their queue.
-    pub(crate) fn count_compared(&self) -> usize {
+    pub fn count_compared(&self) -> usize {
         self.groups.iter().filter(|row| row.diff.is_some()).count()
     }
 
@@ -246,6 +246,6 @@ pub struct ConsumerOffsetFile {
 }
 
 /// The reason for a group's next offset if the broker moves it back to the end of its queue.
-pub(crate) const MOVED_TO_QUEUE_END: &str = "beyond-to-end";
+pub const MOVED_TO_QUEUE_END: &str = "beyond-to-end";
 /// The reason why a group's next offset is unknown if startup truncates its only commit.
-pub(crate) const COMMIT_TRUNCATED: &str = "k-no-position";
+pub const COMMIT_TRUNCATED: &str = "k-no-position";

@@ -1,12 +1,12 @@
-//! Filters for the table of messages. [`crate::view_model::browse::message_filter`] parses them
+//! Filters for the table of messages. [`storescope_view::browse::message_filter`] parses them
 //! from the user's input.
 
 use super::rows::{BatchRecord, Message, MessageRow, RowContent, RowFate};
-use crate::decode::Value;
-use crate::model::result::losses::Loss;
+use crate::result::losses::Loss;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::ops::RangeInclusive;
+use storescope_bytes::decode::Value;
 
 /// The number that a filter sees in place of an unknown partition or timestamp.
 const UNKNOWN: i64 = -1;
@@ -252,23 +252,20 @@ impl Filter {
     }
 
     /// Returns true unless the filter asks for another topic or partition.
-    pub(crate) fn matches_partition(&self, topic: &str, partition: Option<i32>) -> bool {
+    pub fn matches_partition(&self, topic: &str, partition: Option<i32>) -> bool {
         matches_pattern(&self.topic, Some(topic))
             && is_in_range(&self.queue, partition.map_or(UNKNOWN, i64::from))
     }
 
     /// Returns the positions in a log file at which matching rows can be, or `None` if the file has
     /// none. `start` is the file's log offset.
-    pub(crate) fn positions_in_file(
-        &self,
-        start: Option<i64>,
-        size: u64,
-    ) -> Option<RangeInclusive<u64>> {
+    pub fn positions_in_file(&self, start: Option<i64>, size: u64) -> Option<RangeInclusive<u64>> {
         let Some(range) = &self.stands_at else {
             return Some(0..=u64::MAX);
         };
         let last = u64::try_from(range.end().saturating_sub(start?)).ok()?;
-        let first = crate::decode::num::pos_of(range.start().saturating_sub(start?).max(0));
+        let first =
+            storescope_bytes::decode::num::pos_of(range.start().saturating_sub(start?).max(0));
         (first < size).then_some(first..=last)
     }
 
@@ -341,7 +338,7 @@ fn matches_log_position(row: &MessageRow, range: &RangeInclusive<i64>) -> bool {
         RowContent::Record(record) => record.batch.size,
         RowContent::Message(_) | RowContent::End(_) => row.place.length,
     };
-    let end = start.saturating_add(crate::decode::num::long_of(length));
+    let end = start.saturating_add(storescope_bytes::decode::num::long_of(length));
     range.contains(&start) || (range.start() == range.end() && (start..end).contains(range.start()))
 }
 

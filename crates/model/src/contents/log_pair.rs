@@ -32,7 +32,7 @@ pub struct EntryTotals {
 
 impl EntryTotals {
     /// Counts one entry. Entries must be added in offset order.
-    pub(crate) fn add(&mut self, offset: i64, bytes: u64) {
+    pub fn add(&mut self, offset: i64, bytes: u64) {
         self.entries = self.entries.saturating_add(1);
         self.bytes = self.bytes.saturating_add(bytes);
         self.first.get_or_insert(offset);

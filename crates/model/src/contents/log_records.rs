@@ -4,8 +4,8 @@
 //! those of the records in a partition, and those of the bytes in a commit log.
 
 use super::loss_map::LossClass;
-use crate::model::Location;
-use crate::model::result::losses::Slot;
+use crate::Location;
+use crate::result::losses::Slot;
 use serde::{Deserialize, Serialize};
 
 /// The most records that a [`LogWindow`] holds. More would be narrower than two pixels.
@@ -46,7 +46,7 @@ pub struct LogRecord {
 
 impl LogRecord {
     /// Describes offsets that hold no intact message.
-    pub(crate) fn damaged(from: i64, to: i64, place: Option<Location>) -> Self {
+    pub fn damaged(from: i64, to: i64, place: Option<Location>) -> Self {
         Self {
             from,
             to,
@@ -60,7 +60,7 @@ impl LogRecord {
     }
 
     /// Describes an intact record, of which nothing else is known yet.
-    pub(crate) fn intact(from: i64, to: i64, place: Location) -> Self {
+    pub fn intact(from: i64, to: i64, place: Location) -> Self {
         Self {
             is_intact: true,
             loss: None,

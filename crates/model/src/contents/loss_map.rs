@@ -1,13 +1,13 @@
 //! The map of each log: where it is damaged, and where its lost messages are. Every picture reads
 //! it. Lost messages may be merged into fewer ranges for drawing, but damage is exact.
 
-use crate::model::result::damage::DamageKind;
-use crate::model::result::losses::{Loss, LossFate, Slot};
-use crate::model::retention::ScheduledDeletion;
-use crate::store::StorePath;
+use crate::result::damage::DamageKind;
+use crate::result::losses::{Loss, LossFate, Slot};
+use crate::retention::ScheduledDeletion;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
+use storescope_bytes::store::StorePath;
 
 /// The categories of lost messages that a diagram distinguishes. Later variants are drawn on top of
 /// earlier ones.
@@ -36,7 +36,7 @@ impl LossClass {
 
 /// A half-open range of offsets with the number of lost messages in it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub(crate) struct LossRange {
+pub struct LossRange {
     pub from: i64,
     pub to: i64,
     pub messages: u64,
@@ -52,9 +52,9 @@ pub struct LossRanges {
     pub unplaced: u64,
     /// The number of user messages among `unplaced`.
     #[serde(default)]
-    pub(crate) unplaced_user: u64,
+    pub unplaced_user: u64,
     /// True if some range also covers other offsets.
-    pub(crate) is_merged: bool,
+    pub is_merged: bool,
 }
 
 const KEPT_RANGES: usize = 24;
@@ -62,7 +62,7 @@ const KEPT_RANGES: usize = 24;
 const KEPT_DESTROYED_RANGES: usize = 128;
 
 impl LossRanges {
-    pub(crate) fn has_internal_records(&self) -> bool {
+    pub fn has_internal_records(&self) -> bool {
         self.ranges.iter().any(|range| range.user < range.messages)
     }
 
@@ -83,7 +83,7 @@ impl LossRanges {
     }
 
     /// Returns the ranges in order.
-    pub(crate) fn ranges(&self) -> Vec<LossRange> {
+    pub fn ranges(&self) -> Vec<LossRange> {
         let mut ranges = self.ranges.clone();
         ranges.sort();
         merge_ranges(&mut ranges, 0);
@@ -91,12 +91,12 @@ impl LossRanges {
     }
 
     /// Returns the number of messages in the ranges.
-    pub(crate) fn messages(&self) -> u64 {
+    pub fn messages(&self) -> u64 {
         self.ranges.iter().map(|range| range.messages).sum()
     }
 
     /// Returns true if a lost message may be in `from..to`.
-    pub(crate) fn overlaps(&self, (from, to): (i64, i64)) -> bool {
+    pub fn overlaps(&self, (from, to): (i64, i64)) -> bool {
         (self.ranges.iter()).any(|range| range.from < to && range.to > from)
     }
 }
@@ -120,7 +120,7 @@ pub struct DiagramRowLosses {
     /// The number of lost user messages.
     pub user: u64,
     /// The same number for each queue.
-    pub(crate) user_by_queue: BTreeMap<i32, u64>,
+    pub user_by_queue: BTreeMap<i32, u64>,
     /// The file that contains the first lost message whose location is known.
     pub file: Option<StorePath>,
 }
@@ -178,7 +178,7 @@ pub struct DamagedRange {
 }
 
 impl DamagedRange {
-    pub(crate) fn new(log: &str, from: i64, to: i64, bytes: u64) -> Self {
+    pub fn new(log: &str, from: i64, to: i64, bytes: u64) -> Self {
         Self {
             log: StorePath::new(log),
             from,
@@ -191,7 +191,7 @@ impl DamagedRange {
     }
 
     /// Sets the number of destroyed messages from the losses of this range's log.
-    pub(crate) fn count_destroyed(&mut self, losses: Option<&DiagramRowLosses>) {
+    pub fn count_destroyed(&mut self, losses: Option<&DiagramRowLosses>) {
         let Some(lost) = losses.and_then(|row| row.classes.get(&LossClass::Destroyed)) else {
             return;
         };
@@ -229,11 +229,11 @@ pub struct LossMap {
     /// The log offset and store time of the last lost message. The diagram's time axis needs this
     /// sample, because recovery reads no timestamps after the truncation point.
     pub last_time: Option<(i64, i64)>,
-    /// The damage of each log in offset order, from [`crate::Analysis::damaged_ranges`].
+    /// The damage of each log in offset order, from [`storescope_engine::Analysis::damaged_ranges`].
     pub damage: Vec<DamagedRange>,
     /// The offsets of the commit log at which fillers have replaced destroyed messages.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub(crate) filled: Vec<(i64, i64)>,
+    pub filled: Vec<(i64, i64)>,
     /// The files that retention deletes in the first hour. Only a worker's response has them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub expiring: Vec<(StorePath, ScheduledDeletion)>,
@@ -241,7 +241,7 @@ pub struct LossMap {
 
 impl LossMap {
     /// Returns the losses of a partition, or of the commit log if `log` is empty.
-    pub(crate) fn of_log(&self, log: &str) -> Option<&DiagramRowLosses> {
+    pub fn of_log(&self, log: &str) -> Option<&DiagramRowLosses> {
         if log.is_empty() {
             Some(&self.log)
         } else {
@@ -258,7 +258,7 @@ impl LossMap {
 
     /// Removes the broker's own intact records from each log that loses user messages. A picture
     /// without a readout would otherwise have more marks than its count.
-    pub(crate) fn without_uncounted_marks(mut self) -> Self {
+    pub fn without_uncounted_marks(mut self) -> Self {
         let of_commit_log = self.log.user;
         for row in (self.rows.values_mut()).filter(|row| row.user.max(of_commit_log) > 0) {
             for (_, lost) in row.classes.range_mut(..=LossClass::Unreachable) {

@@ -14,9 +14,9 @@ pub mod repaired;
 pub mod replicas;
 pub mod rows;
 
-use crate::decode::FieldTree;
-use crate::model::Location;
+use crate::Location;
 use serde::{Deserialize, Serialize};
+use storescope_bytes::decode::FieldTree;
 
 /// A range of bytes from a file, with the decoded fields of the record there.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -5,9 +5,9 @@
 //! nodes.
 
 use super::consumer_offsets::{ConsumerOffsets, GroupProgress, LogEnds, QueueEnds};
-use crate::decode::num::{long_len, pos_of};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::decode::num::{long_len, pos_of};
 
 /// The comparison of two nodes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

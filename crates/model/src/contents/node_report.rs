@@ -1,7 +1,7 @@
 //! A node's own diagnosis in words, as a comparison of nodes shows it. Summary files store it.
 
-use crate::model::Finding;
-use crate::model::result::advice::AdvisedAction;
+use crate::Finding;
+use crate::result::advice::AdvisedAction;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -52,12 +52,12 @@ pub struct NodeProblem {
     pub limits_result: bool,
     /// Keeps problems apart, and in order, whose sentences become equal when they are redacted.
     #[serde(skip)]
-    pub(crate) rank: usize,
+    pub rank: usize,
 }
 
 impl NodeProblem {
     /// Returns true if only the time since the shutdown causes the problem.
-    pub(crate) fn is_downtime(&self) -> bool {
+    pub fn is_downtime(&self) -> bool {
         self.labels.values().any(|labels| labels.is_downtime)
     }
 }

@@ -1,7 +1,7 @@
 //! The startup after the advised repair, as far as a picture needs it.
 
 use super::loss_map::LossMap;
-use crate::model::Outcome;
+use crate::Outcome;
 
 /// The simulated startup of the repaired store.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,13 +1,13 @@
 //! The result of comparing the nodes of one RocketMQ broker group or one Kafka cluster by content.
 
 use super::node_report::NodeReport;
-use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
+use storescope_bytes::store::StorePath;
 
 /// How the name of a summary file usually ends.
-pub(crate) const SUMMARY_ENDING: &str = ".summary";
+pub const SUMMARY_ENDING: &str = ".summary";
 
 /// The result of comparing several nodes' copies of the same logs by content.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -67,7 +67,6 @@ pub struct ReplicaComparison {
 /// The nodes that will never return with their data, and what that means for the others.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-#[non_exhaustive]
 pub struct GoneNodes {
     pub ids: Vec<String>,
     /// The partitions that may have no leader until an unclean election.
@@ -95,23 +94,22 @@ pub struct GoneNodes {
 /// What a node's own files show about its reliance on the other nodes.
 #[derive(Clone, Debug, Default)]
 pub struct ReplicaState {
-    pub(crate) has_replicas: bool,
+    pub has_replicas: bool,
     /// The logs that another node is known to be able to lead. The commit log has an empty name.
-    pub(crate) led_elsewhere: BTreeSet<String>,
+    pub led_elsewhere: BTreeSet<String>,
     /// The end of each log that has messages, if the node has lost the metadata that assigns them.
-    pub(crate) without_metadata: BTreeMap<String, i64>,
+    pub without_metadata: BTreeMap<String, i64>,
     /// A file that every run of the broker writes, even if no message arrives.
-    pub(crate) sign_of_life: Option<StorePath>,
+    pub sign_of_life: Option<StorePath>,
     /// True if the node acknowledges a message only once it is on disk.
-    pub(crate) flushes_each_message: bool,
+    pub flushes_each_message: bool,
     /// True if it does so only once a slave has the message, however few nodes run.
-    pub(crate) waits_for_slave: bool,
+    pub waits_for_slave: bool,
 }
 
 /// What keeps a repair from restoring the metadata of wiped voters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum QuorumObstacle {
     /// A node is running, or was not given.
     VoterUnavailable,
@@ -125,7 +123,6 @@ pub enum QuorumObstacle {
 /// Where a node keeps the ID that no other node of its cluster may have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum IdentityKind {
     /// Kafka's `meta.properties`.
     NodeId,
@@ -137,7 +134,6 @@ pub enum IdentityKind {
 
 /// Two inputs that cannot be two nodes of one cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct SameNode {
     pub nodes: [usize; 2],
     /// The ID that two different stores share. It is `None` if the inputs are the same files.
@@ -219,7 +215,6 @@ pub struct ComparedLog {
 /// What a repair of all nodes does with one log.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct LogRepair {
     /// True if the log holds the broker's own records.
     #[serde(rename = "internal")]
@@ -273,7 +268,7 @@ pub struct CopiedRange {
 }
 
 impl LogRepair {
-    pub(crate) fn add_copy(&mut self, node: usize, source: usize, offsets: Range<i64>) {
+    pub fn add_copy(&mut self, node: usize, source: usize, offsets: Range<i64>) {
         self.receives.insert(node);
         match self.copies.last_mut() {
             Some(last)
@@ -293,7 +288,6 @@ impl LogRepair {
 /// Why the copies of a log cannot be made equal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum Refusal {
     /// The copy conflicts with the others, and has no entry in common with them.
     Unrelated { node: usize },
@@ -315,7 +309,7 @@ pub enum Refusal {
 }
 
 impl Refusal {
-    pub(crate) fn node(self) -> usize {
+    pub fn node(self) -> usize {
         match self {
             Self::Unrelated { node }
             | Self::NoWinner { node, .. }
@@ -380,7 +374,7 @@ impl ComparedLog {
 
     /// Returns how many messages the node with the newest epoch lacks, and an offset before which
     /// it lacks none. It is `None` unless the epoch files keep a repair from saving any of them.
-    pub(crate) fn truncated_by_newest_epoch(&self) -> Option<(u64, i64)> {
+    pub fn truncated_by_newest_epoch(&self) -> Option<(u64, i64)> {
         let Some(Refusal::OtherEpochs { other, .. }) = self.repair.refusal else {
             return None;
         };
@@ -420,7 +414,7 @@ impl ReplicaComparison {
     }
 
     /// Yields the names of the logs that only one of the nodes has.
-    pub(crate) fn uncompared_logs(&self) -> impl Iterator<Item = &str> {
+    pub fn uncompared_logs(&self) -> impl Iterator<Item = &str> {
         let copies = |log: &ComparedLog| log.nodes.iter().filter_map(|copy| copy.start).count();
         self.logs
             .iter()

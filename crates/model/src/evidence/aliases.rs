@@ -2,24 +2,24 @@
 //! that a step quotes.
 //!
 //! Each fact (a value that fills a slot in a text) has a type that says whether it is user data:
-//! see [`crate::model::replay::fact`]. For the components of a path,
-//! [`crate::model::replay::reserved_names`] decides that. A name gets the same alias everywhere,
+//! see [`crate::replay::fact`]. For the components of a path,
+//! [`crate::replay::reserved_names`] decides that. A name gets the same alias everywhere,
 //! so that a reader can trace a queue through a report. Equal checksums get the same alias too,
 //! such as `number-1`. The [`AliasTable`] reverses the redaction.
 
 use super::redact::Redact;
-use crate::decode::hex;
-use crate::model::edit::HexBytes;
-use crate::model::replay::fact::{Fact, Facts, UserDataKind};
-use crate::model::replay::lane::internal_prefix;
-use crate::model::replay::map::{Lane, LaneKind};
-use crate::model::replay::reserved_names::{self, NameOrigin};
-use crate::model::replay::trace::{LogLine, Mark, RedactableName};
-use crate::model::result::claim::ClaimSubject;
-use crate::model::result::plan::Plan;
-use crate::model::{Outcome, ids};
-use crate::store::{ReadError, StorePath};
+use crate::edit::HexBytes;
+use crate::replay::fact::{Fact, Facts, UserDataKind};
+use crate::replay::lane::internal_prefix;
+use crate::replay::map::{Lane, LaneKind};
+use crate::replay::reserved_names::{self, NameOrigin};
+use crate::replay::trace::{LogLine, Mark, RedactableName};
+use crate::result::claim::ClaimSubject;
+use crate::result::plan::Plan;
+use crate::{Outcome, ids};
 use std::collections::{BTreeMap, HashMap};
+use storescope_bytes::decode::hex;
+use storescope_bytes::store::{ReadError, StorePath};
 
 /// The placeholder for the operating system's error message in a redacted result. The original
 /// message cannot be restored.
@@ -106,7 +106,7 @@ impl Aliases {
 
     /// Returns a copy with an ellipsis for each name. That suits a part of a report that is
     /// redacted on another host, where numbered aliases would stand for other names.
-    pub(crate) fn omit_names<T: Redact + Clone>(value: &T) -> T {
+    pub fn omit_names<T: Redact + Clone>(value: &T) -> T {
         let mut copy = value.clone();
         copy.apply(&mut Self {
             omits_names: true,
@@ -356,7 +356,7 @@ impl Redact for Fact {
 mod tests {
     use super::*;
     use crate::facts;
-    use crate::model::replay::trace::LogLevel;
+    use crate::replay::trace::LogLevel;
     use crate::server_log::fill_template;
 
     #[test]

@@ -3,6 +3,7 @@
 use super::Evidence;
 use super::aliases::Aliases;
 use super::redact::{Redact, by, redactions};
+use crate::Scope;
 use crate::broker::RecoveryOptions;
 use crate::contents::consumer_offsets::{
     ConsumerOffsetFile, ConsumerOffsets, GroupProgress, NextDelivery, QueueEnds, ReplicaEpochState,
@@ -14,25 +15,24 @@ use crate::contents::loss_map::{DamagedRange, DiagramRowLosses, LossMap};
 use crate::contents::loss_table::LostTopic;
 use crate::contents::repaired::RepairedStartup;
 use crate::contents::rows::Explanation;
-use crate::model::Scope;
-use crate::model::edit::Edit;
-use crate::model::finding::{Finding, Hazard, Marks, StepReference};
-use crate::model::replay::map::{MapFile, StoreMap};
-use crate::model::replay::rule::{RuleCitation, UpstreamBug};
-use crate::model::replay::trace::{Change, Location, Step, Trace};
-use crate::model::result::basis::{Basis, Premise};
-use crate::model::result::check_report::CheckReport;
-use crate::model::result::claim::Claim;
-use crate::model::result::damage::NamedDamage;
-use crate::model::result::losses::Loss;
-use crate::model::result::missed::MissedMessages;
-use crate::model::result::outcome::{
+use crate::edit::Edit;
+use crate::finding::{Finding, Hazard, Marks, StepReference};
+use crate::replay::map::{MapFile, StoreMap};
+use crate::replay::rule::{RuleCitation, UpstreamBug};
+use crate::replay::trace::{Change, Location, Step, Trace};
+use crate::result::basis::{Basis, Premise};
+use crate::result::check_report::CheckReport;
+use crate::result::claim::Claim;
+use crate::result::damage::NamedDamage;
+use crate::result::losses::Loss;
+use crate::result::missed::MissedMessages;
+use crate::result::outcome::{
     AlternativeReleases, BrokerUsed, ComparedVerdictField, FileFate, OptionsUsed, Outcome,
     StartupEnd,
 };
-use crate::model::result::partition::PartitionFate;
-use crate::model::result::plan::{ManualPrerequisite, Plan, Repair};
-use crate::model::result::problem::{Cause, Cost, Problem, Remedy};
+use crate::result::partition::PartitionFate;
+use crate::result::plan::{ManualPrerequisite, Plan, Repair};
+use crate::result::problem::{Cause, Cost, Problem, Remedy};
 
 impl Evidence {
     /// Replaces all names with placeholders such as `topic-1`. Also removes the checksums, and all

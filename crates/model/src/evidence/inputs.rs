@@ -4,17 +4,17 @@
 //! Only unredacted reports contain the checksums, because the checksum of a short file would let a
 //! redacted name in that file be found by brute force.
 
-use crate::decode::hex;
-use crate::decode::num::{u64_of, usize_of};
-use crate::model::Progress;
-use crate::model::result::outcome::{Fate, FileFate};
-use crate::store::find::{end_of_data, is_zeros};
-use crate::store::spliced::FileSlice;
-use crate::store::{ReadAt, ReadError, Store, StorePath};
+use crate::Progress;
+use crate::result::outcome::{Fate, FileFate};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use std::collections::BTreeMap;
 use std::rc::Rc;
+use storescope_bytes::decode::hex;
+use storescope_bytes::decode::num::{u64_of, usize_of};
+use storescope_bytes::store::find::{end_of_data, is_zeros};
+use storescope_bytes::store::spliced::FileSlice;
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
 
 /// An input file with its length and checksum.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -67,7 +67,7 @@ pub fn checksum_files(
 
 /// Returns the length and the checksum of a file without its trailing zeros. With the file's
 /// length, they identify all of it.
-pub(crate) fn checksum_of_data(file: &Rc<dyn ReadAt>) -> Result<(u64, String), ReadError> {
+pub fn checksum_of_data(file: &Rc<dyn ReadAt>) -> Result<(u64, String), ReadError> {
     let length = end_of_data(&**file, 0)?;
     let mut hash = Sha256::new();
     for chunk in FileSlice::new(file.clone(), 0..length).chunks() {

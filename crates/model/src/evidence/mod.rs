@@ -8,24 +8,24 @@
 //! | `redact` | makes redaction a property of types |
 //! | `fields` | says what each field of the evidence holds |
 //!
-//! [`crate::Analysis::evidence`] computes the evidence.
+//! [`storescope_engine::Analysis::evidence`] computes the evidence.
 
 pub mod aliases;
 mod fields;
 pub mod inputs;
-pub(crate) mod redact;
+pub mod redact;
 
 use crate::broker::RecoveryOptions;
 use crate::contents::consumer_offsets::ConsumerOffsets;
 use crate::contents::loss_map::DamagedRange;
 use crate::contents::loss_table::LostTopic;
-use crate::model::result::check_report::CheckReport;
-use crate::model::result::losses::Loss;
-use crate::model::result::plan::Plan;
-use crate::model::{Finding, Outcome};
-use crate::store::Store;
+use crate::result::check_report::CheckReport;
+use crate::result::losses::Loss;
+use crate::result::plan::Plan;
+use crate::{Finding, Outcome};
 use inputs::InputFile;
 use serde::{Deserialize, Serialize};
+use storescope_bytes::store::Store;
 
 /// The results of analysing a complete store.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

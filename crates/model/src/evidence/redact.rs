@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// A value whose user data can be replaced by aliases, or restored from them.
-pub(crate) trait Redact {
+pub trait Redact {
     fn apply(&mut self, aliases: &mut Aliases);
 }
 
@@ -62,7 +62,7 @@ impl Plain for std::borrow::Cow<'static, str> {}
 impl Plain for i32 {}
 impl Plain for i64 {}
 impl Plain for u64 {}
-impl Plain for crate::model::harm::Harm {}
+impl Plain for crate::harm::Harm {}
 impl Plain for crate::contents::epochs::Epochs {}
 impl Plain for BTreeMap<LossClass, LossRanges> {}
 impl<T: Plain> Plain for Option<T> {}
@@ -100,7 +100,7 @@ pub(super) mod by {
         *name = name.as_ref().map(|name| aliases.name_alias(name));
     }
 
-    pub fn path_unless_empty(path: &mut crate::store::StorePath, aliases: &mut Aliases) {
+    pub fn path_unless_empty(path: &mut storescope_bytes::store::StorePath, aliases: &mut Aliases) {
         if !path.as_str().is_empty() {
             path.apply(aliases);
         }

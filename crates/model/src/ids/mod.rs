@@ -5,22 +5,22 @@
 //! The other submodules hold the further kinds of id that several modules share.
 
 pub mod dump_markers;
-pub(crate) mod file_roles;
+pub mod file_roles;
 mod findings;
 pub mod node_roles;
-pub(crate) mod rule_ids;
-pub(crate) mod samples;
-pub(crate) mod totals;
+pub mod rule_ids;
+pub mod samples;
+pub mod totals;
 pub mod version_sources;
 
 pub use findings::*;
-pub(crate) use rule_ids::RuleRole;
+pub use rule_ids::RuleRole;
 
-pub(crate) const REPAIR_FILE_AWAY: &str = "file-away";
-pub(crate) const REPAIR_FOLDER_AWAY: &str = "folder-away";
-pub(crate) const REPAIR_FOLDER_BACK: &str = "folder-back";
-pub(crate) const REPAIR_STRAYS_BACK: &str = "strays-back";
-pub(crate) const REPAIR_FROM_LOCAL_COPY: &str = "from-local-copy";
+pub const REPAIR_FILE_AWAY: &str = "file-away";
+pub const REPAIR_FOLDER_AWAY: &str = "folder-away";
+pub const REPAIR_FOLDER_BACK: &str = "folder-back";
+pub const REPAIR_STRAYS_BACK: &str = "strays-back";
+pub const REPAIR_FROM_LOCAL_COPY: &str = "from-local-copy";
 pub(crate) const REPAIR_FROM_REPLICA: &str = "from-replica";
-pub(crate) const REPAIR_RESTORE: &str = "restore";
+pub const REPAIR_RESTORE: &str = "restore";
 pub(crate) const REPAIR_RESTORE_BACKUP: &str = "restore-backup";

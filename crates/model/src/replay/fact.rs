@@ -16,13 +16,13 @@
 //! `&str` does not convert to a fact; pass a `String`.
 //!
 //! The placeholder in the template decides how a value is formatted (as bytes, a time or hex); see
-//! [`crate::language::sentence`].
+//! [`storescope_language::sentence`].
 
 use super::reserved_names;
-use crate::store::StorePath;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use std::borrow::Cow;
 use std::fmt;
+use storescope_bytes::store::StorePath;
 
 /// The arguments of a message template, as a small ordered map by name.
 pub type Facts = litemap::LiteMap<Cow<'static, str>, Fact>;
@@ -281,13 +281,13 @@ impl From<u32> for Fact {
 
 impl From<u64> for Fact {
     fn from(value: u64) -> Self {
-        Self::Int(crate::decode::num::long_of(value))
+        Self::Int(storescope_bytes::decode::num::long_of(value))
     }
 }
 
 impl From<usize> for Fact {
     fn from(value: usize) -> Self {
-        Self::Int(crate::decode::num::long_len(value))
+        Self::Int(storescope_bytes::decode::num::long_len(value))
     }
 }
 

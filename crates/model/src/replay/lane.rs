@@ -15,7 +15,7 @@ pub enum LaneKind {
 
 /// Returns true if a topic, queue or partition has a name that RocketMQ or Kafka reserves for its
 /// own use.
-pub(crate) fn is_internal_topic(name: &str) -> bool {
+pub fn is_internal_topic(name: &str) -> bool {
     internal_prefix(name).is_some()
 }
 

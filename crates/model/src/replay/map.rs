@@ -9,10 +9,10 @@ use super::rule::StepKind;
 pub use super::scanned_ranges::LogRange;
 use super::scanned_ranges::ScannedRanges;
 use super::trace::{Change, LaneEnd, LaneMove, Mark, Trace};
-use crate::store::StorePath;
 use rpds::Vector;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use storescope_bytes::store::StorePath;
 
 /// A file in the store diagram. It either comes from the input or is created by the broker.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -42,7 +42,7 @@ pub struct StoreMap {
 
 impl StoreMap {
     /// Yields the log files of the input.
-    pub(crate) fn log_files(&self) -> impl Iterator<Item = &MapFile> {
+    pub fn log_files(&self) -> impl Iterator<Item = &MapFile> {
         let is_log = |lane: usize| {
             self.lanes
                 .get(lane)

@@ -75,7 +75,7 @@ const BUILT_IN_GROUPS: [&str; 5] = [
 ];
 
 /// Returns true for a consumer group that belongs to the broker, and not to an application.
-pub(crate) fn is_built_in_group(group: &str) -> bool {
+pub fn is_built_in_group(group: &str) -> bool {
     built_in_group_prefix(group).is_some()
 }
 

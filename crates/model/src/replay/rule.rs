@@ -2,7 +2,7 @@
 //!
 //! The trace cites rules, and the page explains a step with them. For each rule, a test requires a
 //! case whose result changes when the rule is disabled. The texts for a rule's condition and effect
-//! are in [`crate::language`], under the rule's id.
+//! are in [`storescope_language`], under the rule's id.
 
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
@@ -176,33 +176,33 @@ pub enum StepKind {
     Limit,
 }
 
-/// Defines a broker's recovery decisions as a table: one static [`crate::model::Rule`] per row,
+/// Defines a broker's recovery decisions as a table: one static [`crate::Rule`] per row,
 /// and `ALL`, which lists them in order.
 #[macro_export]
 macro_rules! rules {
     (@fault) => { None };
     (@fault $issue:literal $mended:literal) => {
-        Some($crate::model::replay::rule::UpstreamBug {
+        Some($crate::replay::rule::UpstreamBug {
             issue: std::borrow::Cow::Borrowed($issue),
             mended: std::borrow::Cow::Borrowed($mended),
         })
     };
     ($($name:ident $id:tt $source:literal $phase:ident $kind:ident $since:literal $(to $until:literal)? $(, $issue:literal mended $mended:literal)?;)*) => {
-        $(pub static $name: $crate::model::replay::rule::Rule = $crate::model::replay::rule::Rule {
+        $(pub static $name: $crate::replay::rule::Rule = $crate::replay::rule::Rule {
             id: $id,
             source: $source,
-            phase: $crate::model::replay::rule::Phase::$phase,
-            kind: $crate::model::replay::rule::StepKind::$kind,
+            phase: $crate::replay::rule::Phase::$phase,
+            kind: $crate::replay::rule::StepKind::$kind,
             since: $since,
             until: [$(Some($until),)? None][0],
             fault: $crate::rules!(@fault $($issue $mended)?),
             releases: (
-                $crate::model::replay::rule::first_version_in_line($since),
-                [$($crate::model::replay::rule::last_version_in_line($until),)? $crate::model::replay::rule::VersionNumber::MAX][0],
+                $crate::replay::rule::first_version_in_line($since),
+                [$($crate::replay::rule::last_version_in_line($until),)? $crate::replay::rule::VersionNumber::MAX][0],
             ),
         };)*
         /// All rules, in the order in which a startup reaches them.
-        pub static ALL: &[&$crate::model::replay::rule::Rule] = &[$(&$name),*];
+        pub static ALL: &[&$crate::replay::rule::Rule] = &[$(&$name),*];
     };
 }
 

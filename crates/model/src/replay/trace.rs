@@ -9,11 +9,11 @@
 
 pub use super::fact::{Fact, Facts};
 use super::rule::{Phase, Rule, RuleCitation, StepKind};
-use crate::store::StorePath;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use storescope_bytes::store::StorePath;
 
 /// The id of a recovery rule (one decision of the broker). It is a static string during recovery,
 /// and owned after deserialization.
@@ -87,9 +87,9 @@ pub struct Mark(pub Cow<'static, str>);
 
 impl Mark {
     /// Where RocketMQ's commit log ends after recovery.
-    pub(crate) const PROCESS_OFFSET: Self = Self::new("processOffset");
+    pub const PROCESS_OFFSET: Self = Self::new("processOffset");
     /// The highest log offset that RocketMQ's consume queues reach.
-    pub(crate) const END_OF_QUEUES: Self = Self::new("maxPhyOffsetOfConsumeQueue");
+    pub const END_OF_QUEUES: Self = Self::new("maxPhyOffsetOfConsumeQueue");
 
     /// Wraps the broker's name for an offset or a timestamp, such as `processOffset`.
     pub const fn new(name: &'static str) -> Self {
@@ -237,7 +237,7 @@ pub struct Step {
     pub number: u32,
     pub phase: Phase,
     /// The id of the rule that describes the broker's decision in this step.
-    /// [`crate::model::Outcome::rules`] has its details.
+    /// [`crate::Outcome::rules`] has its details.
     pub rule: RuleId,
     pub kind: StepKind,
     pub place: Option<Location>,
@@ -279,14 +279,14 @@ pub struct Trace {
 
 impl Trace {
     /// Returns the step with this number. Steps count from 1.
-    pub(crate) fn step(&self, number: u32) -> Option<&Step> {
+    pub fn step(&self, number: u32) -> Option<&Step> {
         self.steps
             .get(usize::try_from(number.checked_sub(1)?).ok()?)
     }
 
     /// Returns the first of the scan's last consecutive rejections, because a failed check comes
     /// before the step that stops the scan.
-    pub(crate) fn rejection_that_stops_scan(&self) -> Option<&Step> {
+    pub fn rejection_that_stops_scan(&self) -> Option<&Step> {
         let rejects = |step: &&Step| step.phase == Phase::Scan && step.kind == StepKind::Reject;
         let from_last = self.steps.iter().rev().skip_while(|step| !rejects(step));
         from_last.take_while(rejects).last()

@@ -1,13 +1,13 @@
 //! The single recommended action for a store. Every command, the web page and the report get it
-//! from [`crate::Diagnosis`].
+//! from [`storescope_advice::Diagnosis`].
 
 use super::basis::{StatedPremise, Subject};
 use super::claim::StatedClaim;
-pub use crate::model::effect::AdvisedAction;
-use crate::model::effect::{Cure, Grade};
-use crate::model::finding::Finding;
-use crate::model::harm::Harm;
-use crate::model::replay::trace::Location;
+pub use crate::effect::AdvisedAction;
+use crate::effect::{Cure, Grade};
+use crate::finding::Finding;
+use crate::harm::Harm;
+use crate::replay::trace::Location;
 use serde::{Deserialize, Serialize};
 
 /// The recommended action and its explanation, as the `advice` member of the JSON output.
@@ -69,7 +69,7 @@ pub struct StatedLoss {
 
 impl AdvisedAction {
     /// Returns the action for a finding that remains under a plan, if it asks for any.
-    pub(crate) fn for_finding(finding: &Finding) -> Option<Self> {
+    pub fn for_finding(finding: &Finding) -> Option<Self> {
         if finding.marks.action.is_some() {
             return finding.marks.action;
         }

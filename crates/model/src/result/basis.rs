@@ -1,12 +1,12 @@
 //! The premises on which advice rests, and how each of them is known.
 
 use crate::facts;
-use crate::model::ids::node_roles;
-use crate::model::replay::fact::Facts;
+use crate::ids::node_roles;
+use crate::replay::fact::Facts;
 use serde::{Deserialize, Serialize};
 
 /// The id of the premise that the node has replicas, but cannot show whether one is in sync.
-pub(crate) const ROLE_OUTDATED: &str = "role.outdated";
+pub const ROLE_OUTDATED: &str = "role.outdated";
 
 /// What a premise is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -67,7 +67,7 @@ impl Premise {
     }
 
     /// Creates a premise that is unknown, and could change the advised action.
-    pub(crate) fn decisive(id: &str, facts: Facts) -> Self {
+    pub fn decisive(id: &str, facts: Facts) -> Self {
         Self {
             is_decisive: true,
             ..Self::with_facts(PremiseState::Unknown, id, facts)
@@ -110,7 +110,7 @@ impl Basis {
     }
 
     /// Returns true if the files, the settings or an option show that the node has replicas.
-    pub(crate) fn has_replicas(&self) -> bool {
+    pub fn has_replicas(&self) -> bool {
         ![node_roles::ONLY_COPY, node_roles::UNKNOWN].contains(&self.role.id.as_str())
     }
 

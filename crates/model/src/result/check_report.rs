@@ -3,9 +3,9 @@
 use super::advice::{Advice, StatedProblem};
 use super::losses::LossCount;
 use super::outcome::{BrokerUsed, SCHEMA};
-use crate::model::finding::{Finding, Severity};
-use crate::store::ReadError;
+use crate::finding::{Finding, Severity};
 use serde::{Deserialize, Serialize};
+use storescope_bytes::store::ReadError;
 
 /// The result of the `check` command. Its serialized form is the output of `check --json`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

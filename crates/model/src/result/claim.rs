@@ -1,10 +1,10 @@
 //! What a store's files claim about each other, the settings, the broker's log and other nodes.
 
-use crate::decode::num::u64_of;
-pub use crate::model::effect::ClaimSubject;
-use crate::model::finding::Finding;
+pub use crate::effect::ClaimSubject;
+use crate::finding::Finding;
 use serde::{Deserialize, Serialize};
 use std::num::NonZeroUsize;
+use storescope_bytes::decode::num::u64_of;
 
 /// The result of checking a claim. It has no default.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -35,7 +35,7 @@ pub struct Claim {
 /// What one check has compared. A claim cannot hold unless a check has compared something. A
 /// difference is a finding, which the table of findings assigns to its claim.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Checked {
+pub enum Checked {
     Holds {
         compared: NonZeroUsize,
     },
@@ -54,7 +54,7 @@ impl Checked {
 
 impl Claim {
     /// Sums up the checks of one subject.
-    pub(crate) fn of(subject: ClaimSubject, checks: impl IntoIterator<Item = Checked>) -> Self {
+    pub fn of(subject: ClaimSubject, checks: impl IntoIterator<Item = Checked>) -> Self {
         let (mut total, mut is_explained) = (0usize, false);
         for check in checks {
             match check {
@@ -78,7 +78,7 @@ impl Claim {
 
     /// Records that `finding` contradicts the claim, unless it `is_explained`. An explanation
     /// covers only its own finding.
-    pub(crate) fn add_difference(&mut self, finding: &Finding, is_explained: bool) {
+    pub fn add_difference(&mut self, finding: &Finding, is_explained: bool) {
         if self.finding.is_none() {
             self.finding = (!is_explained).then(|| finding.clone());
             self.state = match is_explained {
@@ -129,7 +129,7 @@ impl From<&Claim> for StatedClaim {
 }
 
 /// Returns the first warning or error among `findings` that has one of `ids`.
-pub(crate) fn contradiction<'f>(
+pub fn contradiction<'f>(
     findings: impl IntoIterator<Item = &'f Finding>,
     ids: &[&str],
 ) -> Option<&'f Finding> {

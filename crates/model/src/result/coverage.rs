@@ -4,17 +4,17 @@
 //! files, so what it does to those queues is unknown.
 
 use super::outcome::Outcome;
-use crate::decode::num::pos_of;
 use crate::facts;
-use crate::model::finding::Finding;
-use crate::model::ids;
-use crate::model::replay::fact::{Fact, Facts};
-use crate::model::replay::map::LaneKind;
-use crate::model::replay::trace::{Change, LaneMove};
+use crate::finding::Finding;
+use crate::ids;
+use crate::replay::fact::{Fact, Facts};
+use crate::replay::map::LaneKind;
+use crate::replay::trace::{Change, LaneMove};
 use std::collections::BTreeSet;
+use storescope_bytes::decode::num::pos_of;
 
 /// The fact with which a finding says that the input has only a selection of queue files.
-pub(crate) const SOME_QUEUES: &str = "someQueues";
+pub const SOME_QUEUES: &str = "someQueues";
 
 /// The queues that were provided, and those that only the scanned messages name.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -1,12 +1,12 @@
 //! What happened to the bytes of a damaged record, in an operator's terms rather than as the check
 //! that the record fails.
 
-use crate::decode::crc::{flipped_bit, locate_single_corrupt_byte};
-use crate::model::replay::trace::Location;
+use crate::replay::trace::Location;
 use serde::{Deserialize, Serialize};
+use storescope_bytes::decode::crc::{flipped_bit, locate_single_corrupt_byte};
 
 /// A checksum that covers more bytes than this would too often suggest a flipped bit by chance.
-pub(crate) const MAX_BYTES_FOR_BIT: u64 = 1 << 20;
+pub const MAX_BYTES_FOR_BIT: u64 = 1 << 20;
 /// The same limit for a corrupt byte, which has 32 times as many variants.
 const MAX_BYTES_FOR_BYTE: usize = 16 << 10;
 
@@ -35,11 +35,7 @@ impl DamageKind {
 
     /// Explains a checksum mismatch over `len` bytes by one bit or byte, in the data or in the
     /// stored checksum. `difference` is the XOR of the stored and the computed checksum.
-    pub(crate) fn from_checksum_difference(
-        polynomial: u32,
-        difference: u32,
-        len: usize,
-    ) -> Option<Self> {
+    pub fn from_checksum_difference(polynomial: u32, difference: u32, len: usize) -> Option<Self> {
         if difference == 0 {
             return None;
         }

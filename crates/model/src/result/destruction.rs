@@ -4,12 +4,12 @@
 
 use super::effects::ReplicationRole;
 use super::losses::{Loss, LossFate, LossKind};
-use crate::decode::hex;
-use crate::decode::num::long_of;
-use crate::model::Finding;
-use crate::store::StorePath;
+use crate::Finding;
 use sha2::{Digest, Sha256};
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::decode::hex;
+use storescope_bytes::decode::num::long_of;
+use storescope_bytes::store::StorePath;
 
 /// What a startup destroys. Data that is already damaged or missing does not count.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -21,23 +21,23 @@ pub struct Destruction {
     pub metadata_records: u64,
     /// The broker's other records by their topic, such as the state of transactions.
     pub internal_records: BTreeMap<String, u64>,
-    pub(crate) hidden_messages: u64,
+    pub hidden_messages: u64,
     /// The user messages that consumers would have received, had the broker not been down so long.
-    pub(crate) expired_messages: u64,
+    pub expired_messages: u64,
     /// The other intact user messages that stay on disk, and that consumers cannot receive.
-    pub(crate) unreadable_messages: u64,
+    pub unreadable_messages: u64,
     /// The same for the records of the broker's own topics.
-    pub(crate) unreadable_internal: u64,
+    pub unreadable_internal: u64,
     /// The records that an earlier startup has truncated already. They are not destroyed again.
-    pub(crate) remains: u64,
+    pub remains: u64,
     /// True if some of the records stay on disk, in partitions that the broker renames.
-    pub(crate) is_set_aside: bool,
-    pub(crate) token: Option<String>,
+    pub is_set_aside: bool,
+    pub token: Option<String>,
 }
 
 impl Destruction {
     /// Returns the cost of a startup that only hides this many user messages.
-    pub(crate) fn hiding(hidden_messages: u64) -> Self {
+    pub fn hiding(hidden_messages: u64) -> Self {
         Self {
             hidden_messages,
             ..Self::default()
@@ -45,7 +45,7 @@ impl Destruction {
     }
 
     /// Returns the cost of an outage during which this many unread user messages have expired.
-    pub(crate) fn expiring(expired_messages: u64) -> Self {
+    pub fn expiring(expired_messages: u64) -> Self {
         Self {
             expired_messages,
             ..Self::default()
@@ -77,7 +77,7 @@ impl Destruction {
         (self.token.clone()).unwrap_or_else(|| Fingerprint::default().token())
     }
 
-    pub(crate) fn add(&mut self, other: &Self) {
+    pub fn add(&mut self, other: &Self) {
         add_to(&mut self.user_messages, other.user_messages);
         add_to(&mut self.committed_offsets, other.committed_offsets);
         add_to(&mut self.metadata_records, other.metadata_records);
@@ -108,33 +108,33 @@ fn add_to(count: &mut u64, amount: u64) {
 #[derive(Debug, Default)]
 pub struct DestructionRules {
     /// This node's role for each log. The commit log has an empty name.
-    pub(crate) roles: BTreeMap<StorePath, ReplicationRole>,
+    pub roles: BTreeMap<StorePath, ReplicationRole>,
     /// The logs that the broker deletes entirely.
-    pub(crate) deleted_logs: BTreeSet<StorePath>,
+    pub deleted_logs: BTreeSet<StorePath>,
     /// True if the broker only renames the `deleted_logs`.
-    pub(crate) renames_deleted_logs: bool,
+    pub renames_deleted_logs: bool,
     /// The offset in the commit log from which the records are the remains of an earlier
     /// truncation. A broker that had kept running would overwrite them too.
-    pub(crate) remains_from: Option<i64>,
+    pub remains_from: Option<i64>,
     /// The topic that holds the committed offsets, if one does.
-    pub(crate) offsets_topic: Option<&'static str>,
+    pub offsets_topic: Option<&'static str>,
     /// The offset from which new messages displace those that a queue lacks, by the queue's name.
     /// It is 0 for an unlisted queue. There is no map if this node assigns no queue offsets.
-    pub(crate) displaced_from: Option<BTreeMap<String, i64>>,
+    pub displaced_from: Option<BTreeMap<String, i64>>,
     /// The log offsets of the messages that the broker discards because they are overdue.
-    pub(crate) expired: BTreeSet<i64>,
-    pub(crate) deletions: Vec<Deletion>,
+    pub expired: BTreeSet<i64>,
+    pub deletions: Vec<Deletion>,
 }
 
 /// Intact records that the broker deletes or hides, and that have no row among the losses.
 #[derive(Clone, Debug)]
 pub struct Deletion {
-    pub(crate) cause: Finding,
-    pub(crate) log: StorePath,
+    pub cause: Finding,
+    pub log: StorePath,
     /// The numbers by which a token tells these records from others, such as their offsets.
-    pub(crate) identity: [i64; 2],
+    pub identity: [i64; 2],
     /// It is empty if that part is not due yet at this startup time.
-    pub(crate) destroyed: Destruction,
+    pub destroyed: Destruction,
 }
 
 impl DestructionRules {
@@ -190,7 +190,7 @@ impl DestructionRules {
     }
 
     /// Counts what `loss` destroys. No application expects the records of an aborted transaction.
-    pub(crate) fn count(&self, loss: &Loss, destroyed: &mut Destruction) {
+    pub fn count(&self, loss: &Loss, destroyed: &mut Destruction) {
         let records = loss.messages();
         destroyed.is_set_aside |=
             self.renames_deleted_logs && loss.fate != LossFate::Cut && self.erases(loss);
@@ -218,7 +218,7 @@ impl DestructionRules {
 /// Identifies each kind of loss of a startup apart from the others, because a token accepts only
 /// the kinds for which it was printed.
 #[derive(Clone, Default)]
-pub(crate) struct Fingerprints {
+pub struct Fingerprints {
     pub destroyed: Fingerprint,
     pub hidden: Fingerprint,
     pub unreadable: Fingerprint,
@@ -230,7 +230,7 @@ pub(crate) struct Fingerprints {
 
 /// The unread messages that expire because of an outage.
 #[derive(Clone, Default)]
-pub(crate) struct Expiry {
+pub struct Expiry {
     pub messages: u64,
     pub logs: BTreeSet<String>,
     pub fingerprint: Fingerprint,
@@ -290,7 +290,7 @@ impl Fingerprints {
 /// Identifies a loss. Operators keep its token in their settings, so the bytes that are hashed must
 /// not change.
 #[derive(Clone, Default)]
-pub(crate) struct Fingerprint(Sha256);
+pub struct Fingerprint(Sha256);
 
 impl Fingerprint {
     /// Adds erased records of any kind, so that the token is the same whether or not a timed

@@ -5,14 +5,14 @@
 
 pub use super::outcome::{AffectedMessageCount, ComparedVerdictField};
 use super::outcome::{Amount, EntryCounts, FileFate, Ledger, Outcome};
-use crate::model::ids::totals;
-use crate::model::replay::trace::{Change, Mark, Step};
-use crate::store::StorePath;
+use crate::ids::totals;
+use crate::replay::trace::{Change, Mark, Step};
 use serde::{Deserialize, Serialize};
 use similar::DiffOp;
 use similar::algorithms::{Capture, Compact, Replace, patience};
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter::zip;
+use storescope_bytes::store::StorePath;
 
 /// The differences between two outcomes.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

@@ -47,7 +47,7 @@ impl StartupSideEffects {
 
 /// Whether other nodes hold a copy of a log, and in which direction they copy it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum ReplicationRole {
+pub enum ReplicationRole {
     /// The log has no other replica.
     OnlyCopy,
     /// Another replica is in sync. After startup, this node fetches the truncated data from that

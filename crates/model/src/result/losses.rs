@@ -3,11 +3,11 @@
 //!
 //! Each broker finds them by comparing the input files with the result of its recovery.
 
-use crate::decode::num::{pos_of, usize_of};
-use crate::model::replay::trace::Location;
-use crate::store::StorePath;
+use crate::replay::trace::Location;
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
+use storescope_bytes::decode::num::{pos_of, usize_of};
+use storescope_bytes::store::StorePath;
 
 /// A message, or a run of consecutive messages, that consumers will no longer receive as stored.
 /// Unknown fields are `None`.
@@ -100,7 +100,7 @@ impl Loss {
     }
 
     /// Sets `kind`, and `internal` to match.
-    pub(crate) fn with_kind(self, kind: LossKind) -> Self {
+    pub fn with_kind(self, kind: LossKind) -> Self {
         Self {
             kind: Some(kind),
             internal: kind == LossKind::Internal,
@@ -122,7 +122,7 @@ impl Loss {
     /// Sets `consumed` from `committed`, the lowest committed offset on the queue, and passes the
     /// loss to `visit`. If that offset is among the lost messages, the loss is split into a
     /// consumed and an unconsumed part.
-    pub(crate) fn split_at_committed(self, committed: Option<i64>, visit: &mut dyn FnMut(Self)) {
+    pub fn split_at_committed(self, committed: Option<i64>, visit: &mut dyn FnMut(Self)) {
         let Some(committed) = committed else {
             return visit(self);
         };
@@ -148,7 +148,7 @@ impl Loss {
     /// Offers this loss to `firsts`, which holds one example per [`LossFate`]. It replaces the
     /// earlier example only if it is more useful. An example with a known position is preferred,
     /// and after that a user message.
-    pub(crate) fn keep_if_best_example(&self, firsts: &mut Vec<Self>) {
+    pub fn keep_if_best_example(&self, firsts: &mut Vec<Self>) {
         let rank = |loss: &Self| {
             let is_located = loss.place.is_some() || loss.physical_offset.is_some();
             (is_located, loss.is_user_message())
@@ -167,7 +167,7 @@ impl Loss {
     }
 
     /// Returns the folder of the message's partition, or an empty name for the commit log.
-    pub(crate) fn log(&self) -> StorePath {
+    pub fn log(&self) -> StorePath {
         match self.slot {
             Slot::Queue { .. } => StorePath::new(""),
             Slot::Partition { .. } => StorePath::new(&self.queue_name()),
@@ -175,7 +175,7 @@ impl Loss {
     }
 
     /// Returns the name of the message's queue or partition, such as `Orders/1` or `orders-1`.
-    pub(crate) fn queue_name(&self) -> String {
+    pub fn queue_name(&self) -> String {
         match self.slot {
             Slot::Queue { queue_id, .. } => format!("{}/{queue_id}", self.topic),
             Slot::Partition { partition, .. } => format!("{}-{partition}", self.topic),
@@ -455,7 +455,7 @@ impl LossCount {
     }
 
     /// Returns the number of lost user messages that are intact on disk.
-    pub(crate) fn intact_lost_user_messages(self) -> u64 {
+    pub fn intact_lost_user_messages(self) -> u64 {
         self.readable.saturating_sub(self.readable_other)
     }
 

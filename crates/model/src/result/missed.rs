@@ -16,11 +16,11 @@ pub struct MissedMessages {
 }
 
 /// The committed offsets by group, topic and queue.
-pub(crate) type CommittedOffsets = BTreeMap<(String, String, i32), i64>;
+pub type CommittedOffsets = BTreeMap<(String, String, i32), i64>;
 
 /// The queue offsets of the lost user messages, by topic and queue.
 #[derive(Default)]
-pub(crate) struct LostOffsets(BTreeMap<String, BTreeMap<i32, Vec<Range<i64>>>>);
+pub struct LostOffsets(BTreeMap<String, BTreeMap<i32, Vec<Range<i64>>>>);
 
 impl LostOffsets {
     pub fn add(&mut self, loss: &Loss) {

@@ -17,10 +17,12 @@
 //! | [`partition`] | What recovery does to each partition. |
 //! | [`preview`] | An early result for a store of any size. |
 //! | [`outcome`] | The result of a recovery. |
+//! | [`finding_scope`] | The part of the store that a finding is about. |
 //! | [`coverage`] | How many queues an input of loose files covers. |
 //! | [`difference`] | Compares two outcomes. |
 //! | [`partial_log`] | Findings for a log whose older files are absent. |
 //! | `problem` | A cause with its costs and its remedies. |
+//! | [`concern`] | To which question a problem matters. |
 //! | [`plan`] | Repair plans and their expected results. |
 //! | `premises` | Finds the basis of an outcome and its plans. |
 //! | [`check_report`] | The result of checking a store for damage. |
@@ -30,17 +32,19 @@ pub mod amount;
 pub mod basis;
 pub mod check_report;
 pub mod claim;
+pub mod concern;
 pub mod coverage;
 pub mod damage;
 pub mod destruction;
 pub mod difference;
 pub mod effects;
+pub mod finding_scope;
 pub mod losses;
 pub mod missed;
 pub mod outcome;
 pub mod partial_log;
 pub mod partition;
 pub mod plan;
-pub(crate) mod premises;
+pub mod premises;
 pub mod preview;
-pub(crate) mod problem;
+pub mod problem;

@@ -4,23 +4,23 @@ use super::advice::{Advice, StatedProblem};
 pub use super::amount::{Amount, BeforeAfter};
 use super::losses::LossCount;
 use super::partition::PartitionFate;
-use crate::model::effect::Cure;
-use crate::model::effect::FindingRole;
-use crate::model::finding::{Finding, Severity};
-use crate::model::ids::RuleRole;
-use crate::model::ids::file_roles;
-use crate::model::replay::fact::{Fact, Facts};
-use crate::model::replay::map::StoreMap;
-use crate::model::replay::rule::RuleCitation;
-use crate::model::replay::trace::{Mark, RuleId, Step, Trace};
-use crate::model::retention::{RetentionForecast, ScheduledDeletion};
-use crate::model::versions::release::VersionSource;
-use crate::model::versions::release::{Release, ReleaseRuleSet, is_later_version};
-use crate::store::overlay::Overlay;
-use crate::store::{ReadError, StorePath};
+use crate::effect::Cure;
+use crate::effect::FindingRole;
+use crate::finding::{Finding, Severity};
+use crate::ids::RuleRole;
+use crate::ids::file_roles;
+use crate::replay::fact::{Fact, Facts};
+use crate::replay::map::StoreMap;
+use crate::replay::rule::RuleCitation;
+use crate::replay::trace::{Mark, RuleId, Step, Trace};
+use crate::retention::{RetentionForecast, ScheduledDeletion};
+use crate::versions::release::VersionSource;
+use crate::versions::release::{Release, ReleaseRuleSet, is_later_version};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use storescope_bytes::store::overlay::Overlay;
+use storescope_bytes::store::{ReadError, StorePath};
 
 /// The version of the JSON format. It changes only if a change would break programs that read the
 /// JSON.
@@ -84,14 +84,14 @@ pub struct Outcome {
 
 impl Outcome {
     /// Returns true if the broker treats its last shutdown as a crash.
-    pub(crate) fn follows_crash(&self) -> bool {
+    pub fn follows_crash(&self) -> bool {
         let mut steps = self.trace.steps.iter();
         steps.any(|step| RuleRole::of(&step.rule) == RuleRole::FindsCrash)
     }
 
     /// Like [`Self::follows_crash`], but false for a directory on which no broker has run. That has
     /// no marker of a clean shutdown either.
-    pub(crate) fn shows_crash(&self) -> bool {
+    pub fn shows_crash(&self) -> bool {
         self.follows_crash()
             && !self
                 .findings
@@ -162,27 +162,27 @@ impl Outcome {
     }
 
     /// Counts the files that the broker does not ignore.
-    pub(crate) fn count_used_files(&self) -> usize {
+    pub fn count_used_files(&self) -> usize {
         let files = self.files.iter();
         files.filter(|file| file.fate != Fate::Ignored).count()
     }
 
     /// Returns true if the log is too large to be read in full by default.
-    pub(crate) fn has_large_log(&self) -> bool {
+    pub fn has_large_log(&self) -> bool {
         self.ledger.total.bytes > LARGE_LOG_BYTES
     }
 
     /// Returns the name of the jar from which the simulated version was read, if it was.
     pub fn installed_jar(&self) -> Option<&str> {
         let mut findings = self.findings.iter();
-        let finding = findings.find(|it| it.id == crate::model::ids::RELEASE_INSTALLED)?;
+        let finding = findings.find(|it| it.id == crate::ids::RELEASE_INSTALLED)?;
         let text = |name| finding.facts.get(name)?.as_text();
         let simulated = self.broker.release_option(&self.broker.release);
         text("jar").filter(|_| text("release") == Some(&simulated))
     }
 
     /// Returns the offset at which a partition ends after recovery, or else the commit log.
-    pub(crate) fn log_end(&self, log: &StorePath) -> Option<i64> {
+    pub fn log_end(&self, log: &StorePath) -> Option<i64> {
         match self.partitions.iter().find(|it| it.name == log.as_str()) {
             Some(partition) => partition.log_end.after,
             None => self.marks.get(&Mark::PROCESS_OFFSET)?.after,
@@ -190,7 +190,7 @@ impl Outcome {
     }
 
     /// Returns true if the consume queues are known to end within the recovered commit log.
-    pub(crate) fn has_queues_within_log(&self) -> bool {
+    pub fn has_queues_within_log(&self) -> bool {
         let queues = self.marks.get(&Mark::END_OF_QUEUES);
         let ends = queues
             .and_then(|it| it.after)
@@ -199,7 +199,7 @@ impl Outcome {
     }
 
     /// Returns true if the startup truncates intact messages, and then fails.
-    pub(crate) fn truncates_before_failing(&self) -> bool {
+    pub fn truncates_before_failing(&self) -> bool {
         self.end.kind == EndKind::Refused
             && !self.end.is_loaded()
             && self.ledger.cut_readable.bytes > 0
@@ -218,7 +218,7 @@ impl Outcome {
     }
 
     /// Returns the finding that the simulated version cannot read the files.
-    pub(crate) fn version_conflict(&self) -> Option<&Finding> {
+    pub fn version_conflict(&self) -> Option<&Finding> {
         let mut findings = self.findings.iter();
         findings.find(|finding| finding.is_serious() && finding.has_cure(Cure::OtherVersion))
     }
@@ -330,7 +330,7 @@ impl BrokerUsed {
     }
 
     /// Returns how the version was chosen.
-    pub(crate) fn version_source(&self) -> VersionSource {
+    pub fn version_source(&self) -> VersionSource {
         VersionSource::from_name(&self.found)
     }
 
@@ -341,7 +341,7 @@ impl BrokerUsed {
     }
 
     /// Returns true if no tested release is as new as this one.
-    pub(crate) fn is_newer_than_tested(&self) -> bool {
+    pub fn is_newer_than_tested(&self) -> bool {
         let mut tested = self.releases.iter();
         self.stand_in().is_some() && tested.all(|known| is_later_version(&self.release, known))
     }
@@ -447,7 +447,7 @@ impl StartupEnd {
     /// Returns true if a running broker holds the lock. Its files show nothing about its next
     /// startup.
     pub fn is_locked_out(&self) -> bool {
-        let cause = self.rule.as_deref().and_then(crate::model::ids::find);
+        let cause = self.rule.as_deref().and_then(crate::ids::find);
         cause.is_some_and(|(_, effect)| effect.cure == Cure::StopBroker)
     }
 
@@ -479,7 +479,7 @@ impl StartupEnd {
     }
 
     /// Returns true if the broker takes a log directory offline, and serves the others.
-    pub(crate) fn runs_without_directory(&self) -> bool {
+    pub fn runs_without_directory(&self) -> bool {
         self.facts.contains_key("offline")
     }
 
@@ -526,7 +526,7 @@ impl Ledger {
     }
 
     /// Returns true if the bytes of the six parts add up to the total.
-    pub(crate) fn is_balanced(&self) -> bool {
+    pub fn is_balanced(&self) -> bool {
         let parts = [
             self.kept,
             self.cut_readable,
@@ -541,7 +541,7 @@ impl Ledger {
 
     /// Sets the total number of messages to the sum of the parts, or to `None` if any part is
     /// unknown.
-    pub(crate) fn update_total_message_count(&mut self) {
+    pub fn update_total_message_count(&mut self) {
         let parts = [
             self.kept,
             self.cut_readable,
@@ -614,7 +614,7 @@ pub struct FileFate {
 
 impl FileFate {
     /// Returns true for a RocketMQ commit log file or a Kafka segment.
-    pub(crate) fn is_log_file(&self) -> bool {
+    pub fn is_log_file(&self) -> bool {
         matches!(
             self.role.as_str(),
             file_roles::COMMIT_LOG | file_roles::SEGMENT
@@ -689,7 +689,7 @@ pub struct AffectedMessageCount {
 impl LossCount {
     /// Returns the loss count from which counting starts for a startup. Only `torn_bytes` is set:
     /// the truncated bytes that hold no intact message.
-    pub(crate) fn from_torn_bytes(outcome: &Outcome) -> Self {
+    pub fn from_torn_bytes(outcome: &Outcome) -> Self {
         Self {
             torn_bytes: outcome.ledger.cut_unreadable.bytes,
             ..Self::default()

@@ -4,8 +4,8 @@
 //! Each broker's analysis decides whether its startup would read the absent files.
 
 use crate::facts;
-use crate::model::{Finding, Location, Outcome, Severity, ids};
-use crate::store::StorePath;
+use crate::{Finding, Location, Outcome, Severity, ids};
+use storescope_bytes::store::StorePath;
 
 /// What the remaining files of a log show about why its older files are absent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

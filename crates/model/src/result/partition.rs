@@ -1,8 +1,8 @@
 //! The summary of what recovery does to each partition. The steps themselves are in the trace.
 
 use super::amount::{Amount, BeforeAfter};
-use crate::model::replay::rule::StepKind;
-use crate::model::replay::trace::{Change, RuleId, Step, Trace};
+use crate::replay::rule::StepKind;
+use crate::replay::trace::{Change, RuleId, Step, Trace};
 use serde::{Deserialize, Serialize};
 
 /// The result of loading a partition. The worst sorts first.
@@ -90,7 +90,7 @@ pub struct PartitionFate {
 
 impl PartitionFate {
     /// Returns the step at which recovery decides to truncate the log.
-    pub(crate) fn truncating_step<'t>(&self, trace: &'t Trace) -> Option<&'t Step> {
+    pub fn truncating_step<'t>(&self, trace: &'t Trace) -> Option<&'t Step> {
         let (first, last) = self.steps?;
         let takes_away = |change: &Change| match change {
             Change::Wrote { from, to, .. } => to < from,

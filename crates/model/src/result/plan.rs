@@ -1,5 +1,5 @@
 //! Plans: ways to start a broker on a repaired copy of its store, with their expected results.
-//! [`crate::planner::plans`] finds them.
+//! [`storescope_engine::planner::plans`] finds them.
 
 use super::advice::AdvisedAction;
 use super::basis::Basis;
@@ -9,20 +9,20 @@ use super::effects::StartupSideEffects;
 use super::losses::{Loss, LossCount};
 use super::missed::MissedMessages;
 use super::problem::Problem;
-use crate::model::edit::Edit;
-use crate::model::finding::{Finding, FindingRole};
-use crate::model::harm::Harm;
-use crate::model::ids;
-use crate::model::replay::trace::LogLine;
-use crate::model::scope::Scope;
-use crate::store::{Store, StorePath};
+use crate::edit::Edit;
+use crate::finding::{Finding, FindingRole};
+use crate::harm::Harm;
+use crate::ids;
+use crate::replay::trace::LogLine;
+use crate::scope::Scope;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use storescope_bytes::store::{Store, StorePath};
 
 /// One repair of a copy of a store, which can be applied on its own or together with others.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Repair {
-    /// The id. Its text key in [`crate::language`] is `remedy.<id>`.
+    /// The id. Its text key in [`storescope_language`] is `remedy.<id>`.
     pub id: String,
     pub edits: Vec<Edit>,
     /// The number of damaged messages that the repair restores.
@@ -45,13 +45,13 @@ impl Repair {
 
     /// States that the repair affects `scope` too. [`Scope::Store`] stands for how the startup
     /// treats all logs and queues.
-    pub(crate) fn about(mut self, scope: Scope) -> Self {
+    pub fn about(mut self, scope: Scope) -> Self {
         self.further_scopes.push(scope);
         self
     }
 
     /// Yields the parts of the store that the repair affects. A setting can affect any.
-    pub(crate) fn scopes(&self) -> impl Iterator<Item = Scope> {
+    pub fn scopes(&self) -> impl Iterator<Item = Scope> {
         let files = self.edits.iter().flat_map(changed_paths).map(Scope::file);
         let has_setting = self.edits.iter().any(|edit| edit.path().is_none());
         let further = self.further_scopes.iter().cloned();
@@ -62,7 +62,7 @@ impl Repair {
 
     /// Joins the first of `repairs` with the others of its kind. One that changes the same file in
     /// another way is left out, because it was worked out for the unchanged file.
-    pub(crate) fn join_first_kind(repairs: impl IntoIterator<Item = Self>) -> Option<Self> {
+    pub fn join_first_kind(repairs: impl IntoIterator<Item = Self>) -> Option<Self> {
         let mut repairs = repairs.into_iter().peekable();
         let mut joined = Self::new(&repairs.peek()?.id, Vec::new());
         let mut changed: BTreeMap<StorePath, Edit> = BTreeMap::new();
@@ -86,7 +86,7 @@ impl Repair {
     }
 
     /// Adds the edits of `later`, a repair of the same kind.
-    pub(crate) fn append(&mut self, later: Self) {
+    pub fn append(&mut self, later: Self) {
         self.edits.extend(later.edits);
         self.further_scopes.extend(later.further_scopes);
         self.restores = self.restores.saturating_add(later.restores);
@@ -94,7 +94,7 @@ impl Repair {
 
     /// Returns the repair that moves the files of `folder` into `home`, and deletes the emptied
     /// folder. Returns `None` if it has no files, or if that would replace something.
-    pub(crate) fn move_back(store: &Store, folder: &StorePath, home: &StorePath) -> Option<Self> {
+    pub fn move_back(store: &Store, folder: &StorePath, home: &StorePath) -> Option<Self> {
         let mut edits = Edit::move_files(store, folder, home);
         let is_taken = |path| store.is_dir(path) || store.get(path).is_some();
         if edits.is_empty()
@@ -171,7 +171,7 @@ pub struct Plan {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_optional: bool,
     /// The problems of the store. Only the plan without repairs has them, and only if this version
-    /// of storescope made it. [`crate::Diagnosis::problems`] lists them for any plans.
+    /// of storescope made it. [`storescope_advice::Diagnosis::problems`] lists them for any plans.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub problems: Option<Vec<Problem>>,
     /// The lost messages that each group has not consumed yet. It is `None` if the losses are not
@@ -193,7 +193,7 @@ pub struct ManualPrerequisite {
 impl ManualPrerequisite {
     /// Returns what the most harmful of `findings` asks of the operator. A finding that ends the
     /// simulated startup is its cause instead.
-    pub(crate) fn most_urgent<'f>(findings: impl IntoIterator<Item = &'f Finding>) -> Option<Self> {
+    pub fn most_urgent<'f>(findings: impl IntoIterator<Item = &'f Finding>) -> Option<Self> {
         let findings = findings.into_iter();
         let remaining =
             findings.filter(|finding| finding.is_serious() && !finding.blocks_startup());
@@ -208,12 +208,12 @@ impl ManualPrerequisite {
 
     /// Returns a key that sorts the most urgent first. A prerequisite that holds the startup back
     /// outranks every precaution. The harm decides next, and then the table of findings.
-    pub(crate) fn urgency(&self) -> impl Ord + use<> {
+    pub fn urgency(&self) -> impl Ord + use<> {
         (!self.holds_startup_back(), self.finding.rank())
     }
 
     /// Returns the finding, marked with the action unless the table of findings gives the same.
-    pub(crate) fn marked_finding(&self) -> Finding {
+    pub fn marked_finding(&self) -> Finding {
         match AdvisedAction::for_finding(&self.finding) == Some(self.action) {
             true => self.finding.clone(),
             false => self.action.demand_for(self.finding.clone()),
@@ -230,24 +230,24 @@ pub const NEVER_READY: &str = "ready";
 
 /// The value of [`Plan::lacks`] for a repair after which the broker starts only once. Such a plan
 /// is never offered.
-pub(crate) const STARTS_ONCE: &str = "second-startup";
+pub const STARTS_ONCE: &str = "second-startup";
 
 /// The ID of the repair that copies damaged ranges from another node.
-pub(crate) const FROM_REPLICA: &str = ids::REPAIR_FROM_REPLICA;
+pub const FROM_REPLICA: &str = ids::REPAIR_FROM_REPLICA;
 
 /// The id of the note that a plan writes fillers, although the node may have a replica with the
 /// original messages.
-pub(crate) const ONLY_WITHOUT_REPLICAS: &str = ids::PLAN_ONLY_WITHOUT_REPLICAS;
+pub const ONLY_WITHOUT_REPLICAS: &str = ids::PLAN_ONLY_WITHOUT_REPLICAS;
 
 /// The id of the note that startup truncates the cluster's metadata, and fetches it again from
 /// other nodes.
-pub(crate) const NEEDS_CONTROLLERS: &str = ids::PLAN_NEEDS_CONTROLLERS;
+pub const NEEDS_CONTROLLERS: &str = ids::PLAN_NEEDS_CONTROLLERS;
 
 /// The id of the note that the node is the only in-sync replica of a log that loses records.
-pub(crate) const MUST_LEAD: &str = ids::PLAN_MUST_LEAD;
+pub const MUST_LEAD: &str = ids::PLAN_MUST_LEAD;
 
 /// The id of the repair that restores files which the other replicas are known to lack.
-pub(crate) const FROM_BACKUP: &str = ids::REPAIR_RESTORE_BACKUP;
+pub const FROM_BACKUP: &str = ids::REPAIR_RESTORE_BACKUP;
 
 impl Plan {
     /// Returns the best of `plans` that needs no files from elsewhere. The steps for someone
@@ -256,7 +256,7 @@ impl Plan {
         plans.get(Self::best_local_index(plans)?)
     }
 
-    pub(crate) fn best_local_index(plans: &[Self]) -> Option<usize> {
+    pub fn best_local_index(plans: &[Self]) -> Option<usize> {
         plans.iter().position(|plan| !plan.needs_a_backup())
     }
 
@@ -275,7 +275,7 @@ impl Plan {
         Self::unrepaired(plans).map_or(0, |plan| plan.expect.unexamined_bytes)
     }
 
-    pub(crate) fn unrepaired_mut(plans: &mut [Self]) -> Option<&mut Self> {
+    pub fn unrepaired_mut(plans: &mut [Self]) -> Option<&mut Self> {
         plans.iter_mut().find(|plan| plan.is_unrepaired())
     }
 
@@ -309,7 +309,7 @@ impl Plan {
     }
 
     /// Returns how much of a harm the plan does. An amount that is not known counts as the worst.
-    pub(crate) fn amount_of(&self, harm: Harm) -> u64 {
+    pub fn amount_of(&self, harm: Harm) -> u64 {
         let expect = &self.expect;
         let effects = expect.effects.unwrap_or_default();
         let losses = expect.losses.unwrap_or_default();
@@ -348,13 +348,13 @@ impl Plan {
     }
 
     /// Yields the finding of each broken claim.
-    pub(crate) fn contradictions(&self) -> impl Iterator<Item = &Finding> {
+    pub fn contradictions(&self) -> impl Iterator<Item = &Finding> {
         let claims = self.claims.iter();
         claims.filter_map(|claim| claim.finding.as_ref())
     }
 
     /// Returns true if the plan's result was assessed, and does not keep the plan's promise.
-    pub(crate) fn has_failed_verification(&self) -> bool {
+    pub fn has_failed_verification(&self) -> bool {
         self.notes
             .iter()
             .any(|note| note.id == ids::PLAN_UNVERIFIED)
@@ -368,7 +368,7 @@ impl Plan {
     }
 
     /// Returns true if the plan copies data from another node's files.
-    pub(crate) fn copies_from_replica(&self) -> bool {
+    pub fn copies_from_replica(&self) -> bool {
         self.remedies.iter().any(|repair| repair.id == FROM_REPLICA)
     }
 
@@ -425,7 +425,7 @@ impl ExpectedPlanResult {
 
     /// Returns the number of lost messages, including internal and aborted ones, that no other
     /// replica sends again.
-    pub(crate) fn permanently_lost(&self) -> Option<u64> {
+    pub fn permanently_lost(&self) -> Option<u64> {
         self.losses
             .map(|losses| losses.lost().saturating_sub(losses.refetched))
     }
@@ -444,7 +444,6 @@ impl ExpectedPlanResult {
 
 /// What a list of losses has, and what it lacks.
 #[derive(Clone, Copy, Debug, Default)]
-#[non_exhaustive]
 pub struct LossTotals {
     /// It is `None` if the broker does not start.
     pub count: Option<LossCount>,

@@ -3,29 +3,27 @@
 use super::basis::{Basis, Premise, PremiseState};
 use super::outcome::{EndKind, Outcome};
 use super::plan::Plan;
+use crate::effect::Cure;
 use crate::facts;
-use crate::model::effect::Cure;
-use crate::model::finding::Finding;
-use crate::model::ids::node_roles;
-use crate::model::replay::fact::Fact;
-use crate::model::versions::release::VersionSource;
+use crate::finding::Finding;
+use crate::ids::node_roles;
+use crate::replay::fact::Fact;
+use crate::versions::release::VersionSource;
 
 /// The id of the premise that files are missing from the input or cannot be read, so that no advice
 /// is possible.
 pub(crate) const FILES_INCOMPLETE: &str = "files.incomplete";
 
 /// The id of the premise that no log file is missing. It needs the claims to confirm it.
-pub(crate) const FILES_COMPLETE: &str = "files.complete";
-pub(crate) const FILES_CONTRADICTORY: &str = "files.contradictory";
+pub const FILES_COMPLETE: &str = "files.complete";
+pub const FILES_CONTRADICTORY: &str = "files.contradictory";
 
-pub(crate) fn shows_incomplete_input(finding: &Finding) -> bool {
+pub fn shows_incomplete_input(finding: &Finding) -> bool {
     finding.limits && finding.is_serious() && finding.has_cure(Cure::ProvideFiles)
 }
 
 /// Returns the premise that the input is incomplete, if one of the findings says so.
-pub(crate) fn incomplete_input<'f>(
-    findings: impl IntoIterator<Item = &'f Finding>,
-) -> Option<Premise> {
+pub fn incomplete_input<'f>(findings: impl IntoIterator<Item = &'f Finding>) -> Option<Premise> {
     let is_incomplete = findings.into_iter().any(shows_incomplete_input);
     is_incomplete.then(incomplete_files)
 }
@@ -35,7 +33,7 @@ fn incomplete_files() -> Premise {
 }
 
 /// Returns how the simulated version is known.
-pub(crate) fn version(outcome: &Outcome) -> Premise {
+pub fn version(outcome: &Outcome) -> Premise {
     let broker = &outcome.broker;
     let release = Fact::word(format!("{} {}", broker.family, broker.release));
     if let Some(jar) = outcome.installed_jar() {

@@ -7,8 +7,8 @@
 //! earlier preview therefore uses only the listing and the few files that [`preview_file_filter`]
 //! selects.
 
-use crate::model::replay::rule::StepKind;
-use crate::model::replay::trace::{Step, Trace};
+use crate::replay::rule::StepKind;
+use crate::replay::trace::{Step, Trace};
 use serde::{Deserialize, Serialize};
 use std::collections::HashSet;
 

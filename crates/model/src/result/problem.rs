@@ -1,4 +1,4 @@
-//! A problem of a store: one cause, with its costs and its remedies. [`crate::advice`] builds the
+//! A problem of a store: one cause, with its costs and its remedies. [`storescope_advice`] builds the
 //! problems, and decides everything else from them.
 
 use super::advice::AdvisedAction;
@@ -7,48 +7,48 @@ use super::destruction::Destruction;
 use super::effects::ReplicationRole;
 use super::losses::{Loss, LossFate, Slot};
 use super::outcome::Outcome;
-use crate::model::effect::{Cure, Effect};
-use crate::model::finding::{Finding, FindingRole};
-use crate::model::harm::Harm;
-use crate::model::replay::fact::Facts;
-use crate::model::replay::trace::Location;
-use crate::model::scope::Scope;
-use crate::store::StorePath;
+use crate::effect::{Cure, Effect};
+use crate::finding::{Finding, FindingRole};
+use crate::harm::Harm;
+use crate::replay::fact::Facts;
+use crate::replay::trace::Location;
+use crate::scope::Scope;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::iter::Sum;
+use storescope_bytes::store::StorePath;
 
 /// One thing that is wrong with a store. Every lost message belongs to exactly one problem, so
 /// their costs add up.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Problem {
-    pub(crate) cause: Cause,
-    pub(crate) scope: Scope,
-    pub(crate) places: Vec<Location>,
-    pub(crate) origin: Origin,
+    pub cause: Cause,
+    pub scope: Scope,
+    pub places: Vec<Location>,
+    pub origin: Origin,
     /// What follows from the cause. A cause of the kind [`CauseKind::Finding`] is the first.
-    pub(crate) findings: Vec<Finding>,
+    pub findings: Vec<Finding>,
     /// True if one of the findings contradicts what another file claims.
-    pub(crate) breaks_claim: bool,
+    pub breaks_claim: bool,
     /// The cost of starting the store as it is. It is unknown if the broker does not start.
-    pub(crate) as_it_is: Option<Cost>,
+    pub as_it_is: Option<Cost>,
     /// The cost after the advised steps. It is unknown if they need files from elsewhere.
-    pub(crate) advised: Option<Cost>,
+    pub advised: Option<Cost>,
     /// The user messages that the fault has destroyed, if a failure ends the startup before it.
     /// Only the startup after the repair finds them.
     #[serde(skip)]
-    pub(crate) hidden_losses: u64,
-    pub(crate) remedies: Vec<Remedy>,
+    pub hidden_losses: u64,
+    pub remedies: Vec<Remedy>,
     /// This node's role for the problem's log. Only `guard` asks, which reads no capsule.
     #[serde(skip)]
-    pub(crate) role: Option<ReplicationRole>,
+    pub role: Option<ReplicationRole>,
 }
 
 /// What is wrong, with the values for its text.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub(crate) struct Cause {
+pub struct Cause {
     pub kind: CauseKind,
     /// The rule that ends the startup or rejects a record.
     pub rule: Option<String>,
@@ -62,7 +62,7 @@ pub(crate) struct Cause {
 /// The kind of a cause.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub(crate) enum CauseKind {
+pub enum CauseKind {
     Finding,
     /// A rule ends the startup, or makes it hang.
     Failure,
@@ -101,7 +101,7 @@ pub(crate) enum CauseKind {
 /// Where a problem comes from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub(crate) enum Origin {
+pub enum Origin {
     /// Damage, a missing file or a wrong setting.
     Fault,
     /// Data expires because the broker was down.
@@ -119,7 +119,7 @@ pub(crate) enum Origin {
 /// What one problem costs applications.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub(crate) struct Cost {
+pub struct Cost {
     /// The amount of each harm that occurs. [`Harm::LostMessages`] counts user messages.
     pub harms: BTreeMap<Harm, u64>,
     /// The truncated bytes that hold no intact message.
@@ -138,7 +138,7 @@ pub(crate) struct Cost {
 /// What to do about a problem.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub(crate) enum Remedy {
+pub enum Remedy {
     /// Give storescope files that it can analyse.
     OtherInput,
     /// Cure this finding, because nothing else matters before that.
@@ -178,7 +178,7 @@ pub(crate) enum Remedy {
 }
 
 impl Problem {
-    pub(crate) fn new(cause: Cause, scope: Scope, place: Option<Location>) -> Self {
+    pub fn new(cause: Cause, scope: Scope, place: Option<Location>) -> Self {
         Self {
             cause,
             scope,
@@ -232,14 +232,14 @@ impl Problem {
     }
 
     /// Returns true if the steps lessen some harm that is worth a repair.
-    pub(crate) fn costs_less_as_advised(&self) -> bool {
+    pub fn costs_less_as_advised(&self) -> bool {
         let after = |harm| self.advised.as_ref().map_or(0, |cost| cost.of(harm));
         let mut harms = self.as_it_is.iter().flat_map(|cost| &cost.harms);
         harms.any(|(harm, amount)| harm.ranks_plans() && after(*harm) < *amount)
     }
 
     /// Returns true if only the time since the shutdown causes the problem.
-    pub(crate) fn is_downtime(&self) -> bool {
+    pub fn is_downtime(&self) -> bool {
         // A plan can postpone the expiry by changing a file or a setting.
         let postpones = |it: &Remedy| {
             it.is_for_downtime() || matches!(it, Remedy::Repair { .. } | Remedy::Settings { .. })
@@ -249,26 +249,26 @@ impl Problem {
             && self.remedies.iter().all(postpones)
     }
 
-    pub(crate) fn is_log_fault(&self) -> bool {
+    pub fn is_log_fault(&self) -> bool {
         matches!(self.scope, Scope::LogRange { .. })
     }
 
     /// Returns the log that the problem is about. A broker without partitions has only one, whose
     /// name is empty.
-    pub(crate) fn log(&self, outcome: &Outcome) -> Option<StorePath> {
+    pub fn log(&self, outcome: &Outcome) -> Option<StorePath> {
         match &self.scope {
             Scope::LogRange { log, .. } | Scope::Partition { log } => Some(log.clone()),
             _ => (!outcome.broker.has_partitions()).then(|| StorePath::new("")),
         }
     }
 
-    pub(crate) fn finding_with_role(&self, role: FindingRole) -> Option<&Finding> {
+    pub fn finding_with_role(&self, role: FindingRole) -> Option<&Finding> {
         self.findings.iter().find(|finding| finding.is(role))
     }
 
     /// Returns true if `finding` is the price of a crash, and one about the fault counts the same
     /// harm.
-    pub(crate) fn is_counted_by_fault(&self, finding: &Finding) -> bool {
+    pub fn is_counted_by_fault(&self, finding: &Finding) -> bool {
         let is_of_crash =
             |finding: &Finding| finding.effect().is_some_and(Effect::is_price_of_crash);
         let count = |finding: &Finding| {
@@ -283,7 +283,7 @@ impl Problem {
     }
 
     /// Takes over the findings and the places of `other`, which has the same cause.
-    pub(crate) fn absorb(&mut self, other: Self) {
+    pub fn absorb(&mut self, other: Self) {
         self.origin = self.origin.min(other.origin);
         self.breaks_claim |= other.breaks_claim;
         self.findings.extend(other.findings);
@@ -410,7 +410,7 @@ impl Cost {
         }
     }
 
-    pub(crate) fn loses_messages_of_commit_log(&self) -> bool {
+    pub fn loses_messages_of_commit_log(&self) -> bool {
         !self.topics.is_empty()
     }
 
@@ -432,7 +432,7 @@ impl Cost {
 
 /// Returns what some problems cost together, as it is and as advised. A sum is unknown if one of
 /// its parts is.
-pub(crate) fn total_costs(problems: &[&Problem]) -> [Option<Cost>; 2] {
+pub fn total_costs(problems: &[&Problem]) -> [Option<Cost>; 2] {
     [
         problems.iter().map(|it| it.as_it_is.as_ref()).sum(),
         problems.iter().map(|it| it.advised.as_ref()).sum(),
@@ -440,7 +440,7 @@ pub(crate) fn total_costs(problems: &[&Problem]) -> [Option<Cost>; 2] {
 }
 
 /// Returns the sum of [`Problem::hidden_losses`].
-pub(crate) fn hidden_losses<'p>(problems: impl IntoIterator<Item = &'p Problem>) -> u64 {
+pub fn hidden_losses<'p>(problems: impl IntoIterator<Item = &'p Problem>) -> u64 {
     let hidden = problems.into_iter().map(|it| it.hidden_losses);
     hidden.fold(0, u64::saturating_add)
 }

@@ -2,7 +2,7 @@
 
 use super::search::{Fragment, SearchText};
 use super::{LogEvent, RecoveryLogMarkers};
-use crate::model::{Fact, Facts, Rule};
+use crate::{Fact, Facts, Rule};
 use aho_corasick::AhoCorasick;
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -13,30 +13,30 @@ const MIN_DISTINCTIVE_BYTES: usize = 20;
 /// What a broker's logs look like, and what their lines mean.
 pub struct LogCatalog {
     /// The frame that ends the stack trace of an exception on the main thread.
-    pub(crate) main_method: &'static str,
-    pub(crate) recovery: &'static RecoveryLogMarkers,
+    pub main_method: &'static str,
+    pub recovery: &'static RecoveryLogMarkers,
     /// The texts that only a broker with a completed startup logs.
-    pub(crate) serving: &'static [&'static str],
+    pub serving: &'static [&'static str],
     /// The texts with which a running broker ends its own process.
-    pub(crate) fatal: &'static [&'static str],
+    pub fatal: &'static [&'static str],
     /// The texts that show an orderly shutdown, whose errors are not why the broker stopped.
-    pub(crate) stopping: &'static [&'static str],
+    pub stopping: &'static [&'static str],
     /// The texts that precede the ID of the node that logged a line.
-    pub(crate) before_node_id: &'static [&'static str],
+    pub before_node_id: &'static [&'static str],
     /// Returns the part of a logged path that is inside the store.
-    pub(crate) path_in_store: fn(&str) -> Option<&str>,
+    pub path_in_store: fn(&str) -> Option<&str>,
     /// The files to bring if the log does not show which are affected.
-    pub(crate) essentials: &'static [&'static str],
+    pub essentials: &'static [&'static str],
     /// The broker's own log files.
-    pub(crate) log_files: &'static str,
-    pub(crate) lines: KnownLines,
+    pub log_files: &'static str,
+    pub lines: KnownLines,
     /// The words that suggest this broker. They never explain a line.
-    pub(crate) terms: KnownLines,
+    pub terms: KnownLines,
 }
 
 /// What a line means for the operator.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Impact {
+pub enum Impact {
     /// The broker exits or takes a directory offline. A later startup resolves this.
     Fails,
     /// Data is lost or damaged, or the broker hangs. No startup resolves this.
@@ -71,7 +71,7 @@ pub(crate) enum Impact {
 }
 
 /// The values of a matching line, and what the same startup logged before it.
-pub(crate) struct LineContext<'c> {
+pub struct LineContext<'c> {
     pub facts: &'c Facts,
     /// The id of the previous known line about the same partition or directory.
     pub previous: Option<&'static str>,
@@ -109,7 +109,7 @@ impl LineContext<'_> {
 }
 
 /// One kind of log line, in all its wordings.
-pub(crate) struct KnownLine {
+pub struct KnownLine {
     pub id: &'static str,
     pub impact: Impact,
     /// The keys of the texts that explain the line. The bold part of the first one names the cause.
@@ -139,9 +139,9 @@ pub(crate) struct KnownLine {
 }
 
 /// The id of a warning or an error whose cause is not known.
-pub(crate) const UNKNOWN: &str = "unknown";
+pub const UNKNOWN: &str = "unknown";
 /// The id of a known line that does not concern the state of the store.
-pub(crate) const OTHER: &str = "other";
+pub const OTHER: &str = "other";
 
 /// Returns the full key of a text about a log line.
 pub(super) fn text_key(name: &str) -> String {
@@ -307,7 +307,7 @@ impl KnownLine {
 }
 
 /// The known lines of a broker. Of several causes that match an entry, the first one explains it.
-pub(crate) struct KnownLines {
+pub struct KnownLines {
     lines: Vec<KnownLine>,
     /// The index of the line and of the wording for each of the keywords.
     wordings: Vec<(usize, usize)>,

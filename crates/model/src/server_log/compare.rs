@@ -4,9 +4,9 @@
 
 use super::layout::{self, ParsedLine};
 use super::template::{self, LineMatchTolerance};
-use crate::model::Outcome;
-use crate::model::replay::fact::{Fact, Facts};
-use crate::model::replay::trace::LogLine;
+use crate::Outcome;
+use crate::replay::fact::{Fact, Facts};
+use crate::replay::trace::LogLine;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

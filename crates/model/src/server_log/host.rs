@@ -4,8 +4,8 @@
 
 use super::catalog::Impact::{Fails, Harmless};
 use super::catalog::{KnownLine, OTHER};
-use crate::model::finding::MIXED_OWNERS;
-use crate::model::ids;
+use crate::finding::MIXED_OWNERS;
+use crate::ids;
 
 /// The lines that end every failed start of the JVM, whatever its cause.
 pub(super) const JVM_GIVES_UP: &[&str] = &[
@@ -18,21 +18,21 @@ pub(super) const JVM_GIVES_UP: &[&str] = &[
 pub(super) const KILLED: &str = "killed";
 
 /// The ids of a broker's own findings for errors of the host.
-pub(crate) struct HostIds {
+pub struct HostIds {
     pub no_space: &'static str,
     pub windows: &'static str,
     pub port_in_use: &'static str,
 }
 
 /// Marks a line as an error of the host, which outranks a claim that a file is damaged.
-pub(crate) fn host_error(name: &'static str) -> KnownLine {
+pub fn host_error(name: &'static str) -> KnownLine {
     let mut line = Fails.text(name).cure(name).generic();
     line.is_host_error = true;
     line
 }
 
 /// Returns the errors of the host. A specific error precedes a general one.
-pub(crate) fn host_lines(ids: &HostIds) -> Vec<KnownLine> {
+pub fn host_lines(ids: &HostIds) -> Vec<KnownLine> {
     let mut lines = limit_lines(ids);
     lines.extend(access_lines(ids));
     lines.extend(process_lines());
@@ -238,17 +238,17 @@ fn process_lines() -> Vec<KnownLine> {
 }
 
 /// Creates a line that does not concern the store, with the text and the cure `name`.
-pub(crate) fn unrelated(name: &'static str) -> KnownLine {
+pub fn unrelated(name: &'static str) -> KnownLine {
     Harmless.text(name).cure(name).id(OTHER)
 }
 
 /// Creates a line that healthy brokers log too, with the text `name` and its cure.
-pub(crate) fn note(name: &'static str) -> KnownLine {
+pub fn note(name: &'static str) -> KnownLine {
     unrelated(name).note()
 }
 
 /// Returns the reasons why a connection fails. They precede the lines that only say that it did.
-pub(crate) fn network_causes() -> Vec<KnownLine> {
+pub fn network_causes() -> Vec<KnownLine> {
     vec![
         unrelated("tls").generic().matching(&[
             "SSLHandshakeException",
@@ -281,7 +281,7 @@ pub(crate) fn network_causes() -> Vec<KnownLine> {
 }
 
 /// Returns the errors of connections. They come last, because they also follow from other errors.
-pub(crate) fn network_lines() -> Vec<KnownLine> {
+pub fn network_lines() -> Vec<KnownLine> {
     vec![
         unrelated("timeout")
             .generic()

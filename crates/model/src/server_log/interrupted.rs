@@ -17,7 +17,7 @@ pub struct RecoveryLogMarkers {
 
 /// The unfinished recoveries since the last one that ended by itself.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct InterruptedRecoveries {
+pub struct InterruptedRecoveries {
     pub count: u64,
     /// The seconds that a recovery needs at least: the longest attempt, extrapolated if the log
     /// shows which share it had done.
@@ -38,7 +38,7 @@ pub(super) struct RecoveryProgress {
 }
 
 /// Returns the recoveries that were interrupted since the last one that ended or failed by itself.
-pub(crate) fn find_interrupted_recoveries(
+pub fn find_interrupted_recoveries(
     log: &str,
     markers: &RecoveryLogMarkers,
 ) -> Option<InterruptedRecoveries> {

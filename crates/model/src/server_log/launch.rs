@@ -5,18 +5,18 @@ use super::catalog::{KnownLine, UNKNOWN};
 use super::host::{JVM_GIVES_UP, host_error, note};
 
 /// The id of the lines about a settings file that cannot be opened.
-pub(crate) const SETTINGS_MISSING: &str = "settings-missing";
+pub const SETTINGS_MISSING: &str = "settings-missing";
 
 /// Creates the line with which a node that had data finds its store empty. The broker then starts
 /// as a new one, without a warning.
-pub(crate) fn empty_restart() -> KnownLine {
+pub fn empty_restart() -> KnownLine {
     let line = Harms.text("restarted-empty").cure("restarted-empty");
     line.when(|line| line.had_data)
 }
 
 /// Returns the errors that precede those of the host, because they contain the same words but have
 /// another cure.
-pub(crate) fn specific_errors() -> Vec<KnownLine> {
+pub fn specific_errors() -> Vec<KnownLine> {
     vec![
         host_error("jmx-port").matching(&[
             "Caused by: java.net.BindException && ExportException",
@@ -125,7 +125,7 @@ pub(crate) fn specific_errors() -> Vec<KnownLine> {
 
 /// Returns the lines about missing classes, and those that give no cause. They follow a broker's
 /// own lines, which know the classes that a setting names.
-pub(crate) fn general_lines() -> Vec<KnownLine> {
+pub fn general_lines() -> Vec<KnownLine> {
     let classes = Fails.text("classes").cure("classes").generic();
     vec![
         Symptom

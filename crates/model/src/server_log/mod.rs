@@ -22,12 +22,12 @@
 //! In a template, `{name}` is a value, `$STORE` is the store's directory, `#` is a number that
 //! depends on the machine or the time, and `*` is any sequence of words.
 
-pub(crate) mod catalog;
+pub mod catalog;
 mod compare;
 pub mod explain;
-pub(crate) mod host;
+pub mod host;
 mod interrupted;
-pub(crate) mod launch;
+pub mod launch;
 mod layout;
 mod paste;
 mod search;
@@ -39,10 +39,10 @@ pub use compare::{
 };
 
 pub use interrupted::RecoveryLogMarkers;
-pub(crate) use interrupted::find_interrupted_recoveries;
+pub use interrupted::find_interrupted_recoveries;
 
-use crate::model::replay::fact::{Fact, Facts};
-use crate::model::replay::trace::{LogLevel, LogLine, RedactableName};
+use crate::replay::fact::{Fact, Facts};
+use crate::replay::trace::{LogLevel, LogLine, RedactableName};
 
 /// The name of the file that holds the text that a user has pasted into the page.
 pub const PASTED_FILE: &str = "pasted.txt";
@@ -68,7 +68,7 @@ pub struct LogTemplate<R> {
 
 impl<R> LogEvent<R> {
     /// Returns the event's templates in all releases.
-    pub(crate) fn templates(&self) -> impl Iterator<Item = &'static str> {
+    pub fn templates(&self) -> impl Iterator<Item = &'static str> {
         self.rows.iter().map(|row| row.text)
     }
 }
@@ -112,7 +112,7 @@ impl<R> PendingLogLines<R> {
     }
 
     /// Returns the count of further lines with this template, if enough of them are already kept.
-    pub(crate) fn repeat_counter(&mut self, row: &'static LogTemplate<R>) -> Option<&mut u64> {
+    pub fn repeat_counter(&mut self, row: &'static LogTemplate<R>) -> Option<&mut u64> {
         let lines = self.lines.iter_mut();
         let mut alike = lines.filter(|(known, _)| std::ptr::eq(*known, row));
         let (_, last) = alike.nth(MAX_REPEATS.saturating_sub(1))?;
@@ -173,7 +173,7 @@ pub fn fill_template(template: &str, values: &Facts) -> (String, Vec<RedactableN
 /// `wordings`, with the line's time under the key `time`.
 ///
 /// Only the lines that contain `marker` are parsed, because a log can have millions.
-pub(crate) fn values_from_matching_lines(
+pub fn values_from_matching_lines(
     log: &str,
     marker: &str,
     wordings: &[&str],

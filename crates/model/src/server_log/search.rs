@@ -8,7 +8,7 @@
 //! | any other name | One word |
 //! | `*`, `#` | Any text, or a number. It is not captured. |
 
-use crate::model::{Fact, Facts};
+use crate::{Fact, Facts};
 use memchr::memmem;
 use std::ops::Range;
 

@@ -1,6 +1,6 @@
 //! Matches log messages against templates word by word, and extracts their values.
 
-use crate::model::replay::fact::{Fact, Facts};
+use crate::replay::fact::{Fact, Facts};
 
 /// What may differ between an expected line and an actual one.
 #[derive(Clone, Copy, PartialEq, Eq)]

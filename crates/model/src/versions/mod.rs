@@ -9,5 +9,5 @@
 //! | [`release`] | Chooses the version to simulate, and its rules. |
 
 pub mod matrix;
-pub(crate) mod newer_format;
+pub mod newer_format;
 pub mod release;

@@ -2,13 +2,13 @@
 //! damage, so a repair that was planned for it would destroy the data.
 
 use crate::facts;
-use crate::model::finding::{Finding, Severity};
-use crate::model::ids;
-use crate::model::replay::fact::Fact;
-use crate::model::replay::trace::Location;
+use crate::finding::{Finding, Severity};
+use crate::ids;
+use crate::replay::fact::Fact;
+use crate::replay::trace::Location;
 
 /// Data that only later releases can read.
-pub(crate) struct NewerFormat {
+pub struct NewerFormat {
     pub place: Location,
     /// The broker's own name of the format, such as `zstd`.
     pub name: &'static str,

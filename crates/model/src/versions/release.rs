@@ -4,10 +4,10 @@
 //! Each broker defines its own rule sets, and the features of the files that reveal a version.
 
 use crate::facts;
-use crate::model::ids::version_sources;
-use crate::model::replay::rule::{Rule, VersionNumber, first_version_in_line, is_between};
-use crate::model::{Finding, Location, Severity};
-use crate::store::{ReadError, Store};
+use crate::ids::version_sources;
+use crate::replay::rule::{Rule, VersionNumber, first_version_in_line, is_between};
+use crate::{Finding, Location, Severity};
+use storescope_bytes::store::{ReadError, Store};
 
 /// A broker release whose recovery behaviour is simulated separately (a rule set), and was tested
 /// against the real broker.
@@ -112,7 +112,7 @@ pub struct Release<K> {
 
 /// How the simulated version was chosen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum VersionSource {
+pub enum VersionSource {
     /// The user named it.
     Given,
     /// The files exclude some releases.

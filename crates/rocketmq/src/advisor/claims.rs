@@ -1,16 +1,16 @@
 //! Lists what RocketMQ's files claim about each other, and whether each claim holds.
 
-use crate::broker::advisor::SimulatedStartup;
-use crate::contents::consumer_offsets::ConsumerOffsets;
-use crate::facts;
-use crate::model::ids::subject;
-use crate::model::result::claim::{Checked, Claim, ClaimSubject};
-use crate::model::result::effects::ReplicationRole;
-use crate::model::{Finding, Location, Severity};
-use crate::rocketmq::contents::running::BrokerStateAfterStartup;
-use crate::rocketmq::format::{layout, topics};
-use crate::rocketmq::ids;
-use crate::rocketmq::timer::timer_log_dir;
+use crate::contents::running::BrokerStateAfterStartup;
+use crate::format::{layout, topics};
+use crate::ids;
+use crate::timer::timer_log_dir;
+use storescope_model::broker::advisor::SimulatedStartup;
+use storescope_model::contents::consumer_offsets::ConsumerOffsets;
+use storescope_model::facts;
+use storescope_model::ids::subject;
+use storescope_model::result::claim::{Checked, Claim, ClaimSubject};
+use storescope_model::result::effects::ReplicationRole;
+use storescope_model::{Finding, Location, Severity};
 
 /// Returns what the checks of a startup have compared, and adds their differences to `findings`.
 pub(super) fn claims(

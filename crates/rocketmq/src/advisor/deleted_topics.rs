@@ -3,20 +3,20 @@
 //! Deleting a topic removes its queues and leaves its messages, just as losing the queues does.
 //! Only `config/topics.json` tells the two apart.
 
-use crate::broker::advisor::SimulatedStartup;
-use crate::decode::Cursor;
-use crate::decode::num::usize_of;
-use crate::facts;
-use crate::model::result::losses::{Loss, LossFate};
-use crate::model::{Fact, Finding, Scope, Severity};
-use crate::rocketmq::analysis::losses::queue_files;
-use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
-use crate::rocketmq::format::layout::QueueKey;
-use crate::rocketmq::format::{layout, topics};
-use crate::rocketmq::ids;
-use crate::rocketmq::open::parts;
-use crate::store::{ReadAt, ReadError, ReadWindow, Store};
+use crate::analysis::losses::queue_files;
+use crate::format::consume_queue::{self, UNIT_U64, Unit};
+use crate::format::layout::QueueKey;
+use crate::format::{layout, topics};
+use crate::ids;
+use crate::open::parts;
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::usize_of;
+use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, Store};
+use storescope_model::broker::advisor::SimulatedStartup;
+use storescope_model::facts;
+use storescope_model::result::losses::{Loss, LossFate};
+use storescope_model::{Fact, Finding, Scope, Severity};
 
 /// The intact messages that a startup does not serve.
 #[derive(Default)]

@@ -6,21 +6,21 @@
 //! sends the same bytes again.
 
 use super::simulated_release;
-use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::decode::num::pos_of;
-use crate::facts;
-use crate::model::{Finding, Location, Severity};
-use crate::rocketmq::contents::running::RunningBroker;
-use crate::rocketmq::format::layout;
-use crate::rocketmq::format::message::{self, MessageVersion};
-use crate::rocketmq::ids;
-use crate::rocketmq::open::replication::is_fixed_slave;
-use crate::rocketmq::options::{Settings, is_role_unknown};
-use crate::rocketmq::records::{self, Record, ScanItem};
-use crate::rocketmq::startup::last_store_time;
-use crate::store::find::is_zeros;
-use crate::store::{ReadError, Store};
+use crate::contents::running::RunningBroker;
+use crate::format::layout;
+use crate::format::message::{self, MessageVersion};
+use crate::ids;
+use crate::open::replication::is_fixed_slave;
+use crate::options::{Settings, is_role_unknown};
+use crate::records::{self, Record, ScanItem};
+use crate::startup::last_store_time;
 use std::collections::BTreeSet;
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::store::find::is_zeros;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::broker::{RecoveryOptions, RecoveryResult};
+use storescope_model::facts;
+use storescope_model::{Finding, Location, Severity};
 
 /// The number of messages after the fragment that are compared with the queues.
 const MAX_COMPARED: usize = 10_000;

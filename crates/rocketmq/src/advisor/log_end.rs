@@ -2,17 +2,17 @@
 //! it.
 
 use super::simulated_release;
-use crate::broker::RecoveryResult;
-use crate::facts;
-use crate::model::{Finding, Location, Outcome, Severity};
-use crate::rocketmq::consumer_offsets::tables::ConfigTables;
-use crate::rocketmq::contents::running::{BrokerStateAfterStartup, RunningBroker};
-use crate::rocketmq::format::index_file::read_header;
-use crate::rocketmq::format::layout;
-use crate::rocketmq::ids;
-use crate::rocketmq::startup::last_store_time;
-use crate::rocketmq::startup::metadata::config;
-use crate::store::{ReadError, Store};
+use crate::consumer_offsets::tables::ConfigTables;
+use crate::contents::running::{BrokerStateAfterStartup, RunningBroker};
+use crate::format::index_file::read_header;
+use crate::format::layout;
+use crate::ids;
+use crate::startup::last_store_time;
+use crate::startup::metadata::config;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::broker::RecoveryResult;
+use storescope_model::facts;
+use storescope_model::{Finding, Location, Outcome, Severity};
 
 /// Returns true if the checkpoint, the index or a committed offset points past the log's end. Each
 /// can also have a harmless explanation.

@@ -28,19 +28,19 @@ use super::rehearsal::{Rehearsal, Stops};
 use super::release::Release;
 use super::startup::metadata::config;
 use super::{consumer_offsets, repairs, timer};
-use crate::broker::advisor::{
+use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::advisor::{
     BrokerPremises, SimulatedStartup, StartupImpact, StartupImpactAnalyzer,
 };
-use crate::broker::faulted_files::FaultedFiles;
-use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::model::result::destruction::DestructionRules;
-use crate::model::result::effects::ReplicationRole;
-use crate::model::result::losses::{Loss, LossFate};
-use crate::model::result::plan::Repair;
-use crate::model::retention::RetentionForecast;
-use crate::model::{Finding, Progress};
-use crate::store::{ReadError, Store, StorePath};
-use std::collections::{BTreeMap, BTreeSet};
+use storescope_model::broker::faulted_files::FaultedFiles;
+use storescope_model::broker::{RecoveryOptions, RecoveryResult};
+use storescope_model::result::destruction::DestructionRules;
+use storescope_model::result::effects::ReplicationRole;
+use storescope_model::result::losses::{Loss, LossFate};
+use storescope_model::result::plan::Repair;
+use storescope_model::retention::RetentionForecast;
+use storescope_model::{Finding, Progress};
 
 /// The [`StartupImpactAnalyzer`] for RocketMQ stores.
 pub(super) struct RocketMqAdvisor;

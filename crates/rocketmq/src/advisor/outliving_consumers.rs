@@ -4,11 +4,11 @@
 //! memory, and the broker corrects that only if it is still past the end of the queue at the next
 //! pull. A restarted consumer takes the committed offset instead.
 
-use crate::facts;
-use crate::model::{Finding, Scope, Severity};
-use crate::rocketmq::format::layout;
-use crate::rocketmq::ids;
-use crate::store::Store;
+use crate::format::layout;
+use crate::ids;
+use storescope_bytes::store::Store;
+use storescope_model::facts;
+use storescope_model::{Finding, Scope, Severity};
 
 /// `input` is the store before any repair. Its log `lacks_tail` if other files know later messages.
 pub(super) fn finding(input: &Store, lacks_tail: bool) -> Option<Finding> {

@@ -1,21 +1,21 @@
 //! The premises of advice that only RocketMQ's files and settings can settle, and the disk usage
 //! above which the broker refuses messages.
 
-use crate::broker::advisor::BrokerPremises;
-use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::facts;
-use crate::model::effect::Cure;
-use crate::model::result::basis::{Premise, PremiseState};
-use crate::model::result::effects::ReplicationRole;
-use crate::model::result::premises::FILES_COMPLETE;
-use crate::model::retention::RetentionForecast;
-use crate::model::{Finding, Outcome, Severity};
-use crate::rocketmq::contents::inspect::settings_of;
-use crate::rocketmq::format::layout;
-use crate::rocketmq::ids;
-use crate::rocketmq::open::replication;
-use crate::rocketmq::options::{FLUSH_TYPE, SYNC_FLUSH};
-use crate::store::Store;
+use crate::contents::inspect::settings_of;
+use crate::format::layout;
+use crate::ids;
+use crate::open::replication;
+use crate::options::{FLUSH_TYPE, SYNC_FLUSH};
+use storescope_bytes::store::Store;
+use storescope_model::broker::advisor::BrokerPremises;
+use storescope_model::broker::{RecoveryOptions, RecoveryResult};
+use storescope_model::effect::Cure;
+use storescope_model::facts;
+use storescope_model::result::basis::{Premise, PremiseState};
+use storescope_model::result::effects::ReplicationRole;
+use storescope_model::result::premises::FILES_COMPLETE;
+use storescope_model::retention::RetentionForecast;
+use storescope_model::{Finding, Outcome, Severity};
 
 /// The default of `diskSpaceWarningLevelRatio` in percent, which is also its highest value. Source:
 /// `CleanCommitLogService#isSpaceToDelete`.

@@ -5,14 +5,14 @@
 
 use super::simulated_release;
 use super::unaffected::has_blank_at;
-use crate::broker::RecoveryResult;
-use crate::decode::num::{long_of, pos_of};
-use crate::rocketmq::contents::running::RunningBroker;
-use crate::rocketmq::format::dledger;
-use crate::rocketmq::startup::common::mapped_file_queue::MappedFile;
-use crate::rocketmq::startup::queues::consume_queues::ConsumeQueue;
-use crate::store::{ReadAt, ReadError, read_range};
+use crate::contents::running::RunningBroker;
+use crate::format::dledger;
+use crate::startup::common::mapped_file_queue::MappedFile;
+use crate::startup::queues::consume_queues::ConsumeQueue;
 use std::collections::BTreeMap;
+use storescope_bytes::decode::num::{long_of, pos_of};
+use storescope_bytes::store::{ReadAt, ReadError, read_range};
+use storescope_model::broker::RecoveryResult;
 
 /// How much of the log before the recovery scan is compared with the queues. The broker flushes
 /// every queue once a minute, so a power cut leaves its gap near the scan.

@@ -1,13 +1,13 @@
 //! Compares what two RocketMQ startups serve.
 
-use crate::broker::RecoveryResult;
-use crate::rocketmq::analysis::losses;
-use crate::rocketmq::contents::running::BrokerStateAfterStartup;
-use crate::rocketmq::records;
-use crate::store::same_bytes::have_same_prefix;
-use crate::store::{ReadAt, ReadError, StorePath};
+use crate::analysis::losses;
+use crate::contents::running::BrokerStateAfterStartup;
+use crate::records;
 use std::collections::BTreeSet;
 use std::rc::Rc;
+use storescope_bytes::store::same_bytes::have_same_prefix;
+use storescope_bytes::store::{ReadAt, ReadError, StorePath};
+use storescope_model::broker::RecoveryResult;
 
 /// Everything about a startup that decides which messages are lost.
 struct ServedState<'r> {

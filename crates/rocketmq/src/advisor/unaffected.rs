@@ -3,18 +3,18 @@
 //! A file is unaffected if the message sizes in the queue entries that point into it add up to all
 //! of its data. This is cheap to check, because the summaries of the queues have those sums.
 
-use crate::broker::RecoveryResult;
-use crate::decode::Cursor;
-use crate::decode::num::{long_of, pos_of};
-use crate::model::Outcome;
-use crate::rocketmq::analysis::losses;
-use crate::rocketmq::contents::running::BrokerStateAfterStartup;
-use crate::rocketmq::format::message::{self, BLANK_MAGIC};
-use crate::rocketmq::records;
-use crate::rocketmq::startup::queues::unit_summary::SummarizedQueueFile;
-use crate::store::{ReadAt, ReadError, Store, StorePath};
+use crate::analysis::losses;
+use crate::contents::running::BrokerStateAfterStartup;
+use crate::format::message::{self, BLANK_MAGIC};
+use crate::records;
+use crate::startup::queues::unit_summary::SummarizedQueueFile;
 use std::collections::BTreeSet;
 use std::rc::Rc;
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::{long_of, pos_of};
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_model::Outcome;
+use storescope_model::broker::RecoveryResult;
 
 /// Returns the old commit log files in which startup loses nothing. The list ends before the first
 /// file that precedes a gap, is modified by startup, reaches the first lost message, or has a
@@ -122,9 +122,9 @@ pub(super) fn has_blank_at(file: &dyn ReadAt, position: u64) -> Result<bool, Rea
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::rocketmq::format::consume_queue::Unit;
-    use crate::rocketmq::format::layout::QueueKey;
-    use crate::store::stripes::tests::ThreadedFile;
+    use crate::format::consume_queue::Unit;
+    use crate::format::layout::QueueKey;
+    use storescope_bytes::store::stripes::tests::ThreadedFile;
 
     fn queued_bytes(starts: [i64; 2], entries: &[Unit]) -> [i64; 2] {
         let bytes = entries.iter().flat_map(|entry| entry.to_bytes()).collect();

@@ -2,25 +2,23 @@
 //!
 //! Each check reads only file headers, single queue entries and records, or a file of `config/`.
 
-use crate::broker::advisor::SimulatedStartup;
-use crate::contents::consumer_offsets::ConsumerOffsets;
-use crate::facts;
-use crate::model::{Fact, Facts, Finding, Location, Scope, Severity};
-use crate::rocketmq::analysis::retention::LogFileAges;
-use crate::rocketmq::consumer_offsets::tables::parse_committed_offsets;
-use crate::rocketmq::contents::running::RunningBroker;
-use crate::rocketmq::format::{layout, topics};
-use crate::rocketmq::ids;
-use crate::rocketmq::open::parts::is_brokers_own_directory;
-use crate::rocketmq::options::{BROKER_NAME, CLUSTER_NAME, Settings};
-use crate::rocketmq::records;
-use crate::rocketmq::release::Release;
-use crate::rocketmq::startup::metadata::config;
-use crate::rocketmq::startup::metadata::config_in_rocksdb::{
-    has_metadata_database, version_counter,
-};
-use crate::store::{ReadError, StorePath};
+use crate::analysis::retention::LogFileAges;
+use crate::consumer_offsets::tables::parse_committed_offsets;
+use crate::contents::running::RunningBroker;
+use crate::format::{layout, topics};
+use crate::ids;
+use crate::open::parts::is_brokers_own_directory;
+use crate::options::{BROKER_NAME, CLUSTER_NAME, Settings};
+use crate::records;
+use crate::release::Release;
+use crate::startup::metadata::config;
+use crate::startup::metadata::config_in_rocksdb::{has_metadata_database, version_counter};
 use std::collections::BTreeSet;
+use storescope_bytes::store::{ReadError, StorePath};
+use storescope_model::broker::advisor::SimulatedStartup;
+use storescope_model::contents::consumer_offsets::ConsumerOffsets;
+use storescope_model::facts;
+use storescope_model::{Fact, Facts, Finding, Location, Scope, Severity};
 
 /// The files of a broker that has started.
 pub(super) struct Witnesses<'s> {

@@ -2,16 +2,16 @@
 //!
 //! The byte totals of the commit log are computed in [`super::ledger`].
 
-use crate::decode::num::{long_of, pos_of};
-use crate::model::result::outcome::{EndKind, Fate, FileFate, StartupEnd};
-use crate::rocketmq::format::auxiliary::AuxiliaryStore;
-use crate::rocketmq::format::consume_queue::UNIT_U64;
-use crate::rocketmq::format::layout::{self, FileRole, Layout};
-use crate::rocketmq::startup::StartupContext;
-use crate::rocketmq::startup::common::mapped_file_queue::MappedFile;
-use crate::store::StorePath;
-use crate::store::overlay::FileNo;
+use crate::format::auxiliary::AuxiliaryStore;
+use crate::format::consume_queue::UNIT_U64;
+use crate::format::layout::{self, FileRole, Layout};
+use crate::startup::StartupContext;
+use crate::startup::common::mapped_file_queue::MappedFile;
 use std::collections::BTreeMap;
+use storescope_bytes::decode::num::{long_of, pos_of};
+use storescope_bytes::store::StorePath;
+use storescope_bytes::store::overlay::FileNo;
+use storescope_model::result::outcome::{EndKind, Fate, FileFate, StartupEnd};
 
 /// Where the data of a loaded file ends after recovery.
 #[derive(Clone, Copy)]

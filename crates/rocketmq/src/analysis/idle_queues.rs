@@ -5,13 +5,13 @@
 //! the queue reaches the group's committed offset.
 
 use super::losses;
-use crate::decode::Cursor;
-use crate::decode::num::{java_div, long_of};
-use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
-use crate::rocketmq::format::layout::QueueKey;
-use crate::rocketmq::records;
-use crate::store::{ReadAt, ReadError, Store};
+use crate::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
+use crate::format::layout::QueueKey;
+use crate::records;
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::{java_div, long_of};
+use storescope_bytes::store::{ReadAt, ReadError, Store};
 
 /// Returns the queues whose last entry points before the first log file, each with the queue offset
 /// at which it ends. Only the queues that `is_wanted` accepts are read.

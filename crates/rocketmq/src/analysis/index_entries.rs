@@ -4,18 +4,18 @@
 //! large log, the entries are therefore trusted to be in log order, as the broker appends them, and
 //! a range is judged by its two ends.
 
-use crate::decode::Cursor;
-use crate::decode::num::{long_of, usize_of};
-use crate::rocketmq::format::index_file::{ENTRY, IndexEntry, entry_at, parse_entry};
-use crate::rocketmq::startup::key_index::lazy_rebuild::AddedEntries;
-use crate::rocketmq::startup::record::entry_digest::IndexEntryDigest;
-use crate::store::find::end_of_data_before;
-use crate::store::same_bytes::origin_of;
-use crate::store::{ReadAt, ReadError, ReadWindow, Store, read_at_most};
+use crate::format::index_file::{ENTRY, IndexEntry, entry_at, parse_entry};
+use crate::startup::key_index::lazy_rebuild::AddedEntries;
+use crate::startup::record::entry_digest::IndexEntryDigest;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::rc::Rc;
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::{long_of, usize_of};
+use storescope_bytes::store::find::end_of_data_before;
+use storescope_bytes::store::same_bytes::origin_of;
+use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, Store, read_at_most};
 
 /// Reading this many entries costs about as much as reading the two at their ends.
 const SHORTEST_JUDGED_RANGE: u64 = 4096;

@@ -5,16 +5,16 @@
 //! Those are recognised by the digests of their runs, and only the others are looked up one by one.
 
 use super::index_entries::{IndexEntries, RangeChoice};
-use crate::model::result::outcome::LARGE_LOG_BYTES;
-use crate::rocketmq::format::index_file::IndexEntry;
-use crate::rocketmq::startup::StartupContext;
-use crate::rocketmq::startup::key_index::index_service::IndexFile;
-use crate::rocketmq::startup::key_index::lazy_rebuild::RebuiltIndexFile;
-use crate::store::{ReadAt, ReadError};
+use crate::format::index_file::IndexEntry;
+use crate::startup::StartupContext;
+use crate::startup::key_index::index_service::IndexFile;
+use crate::startup::key_index::lazy_rebuild::RebuiltIndexFile;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::rc::Rc;
+use storescope_bytes::store::{ReadAt, ReadError};
+use storescope_model::result::outcome::LARGE_LOG_BYTES;
 
 /// The batch size for looking up entries of deleted index files in the remaining files. It limits
 /// memory use, because one file can have twenty million entries.

@@ -2,21 +2,21 @@
 //! recovery scan. The truncated part is read again here, because a truncated message may still be
 //! intact.
 
-use crate::decode::num::{distance, long_of, pos_of};
-use crate::decode::{Cursor, java};
-use crate::model::Location;
-use crate::model::result::outcome::{Amount, Ledger};
-use crate::rocketmq::format::message;
-use crate::rocketmq::format::{dledger, layout};
-use crate::rocketmq::startup::StartupContext;
-use crate::rocketmq::startup::record::check_message::RecordCheckResult;
-use crate::rocketmq::startup::record::log_scanner::read_and_check;
-use crate::rocketmq::startup::record::log_walker::LogWalker;
-use crate::rocketmq::startup::record::summary::integrity_options;
-use crate::rocketmq::startup::recover::ScannedFile;
-use crate::store::find::end_of_data;
-use crate::store::stripes::RecordTotals as _;
-use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
+use crate::format::message;
+use crate::format::{dledger, layout};
+use crate::startup::StartupContext;
+use crate::startup::record::check_message::RecordCheckResult;
+use crate::startup::record::log_scanner::read_and_check;
+use crate::startup::record::log_walker::LogWalker;
+use crate::startup::record::summary::integrity_options;
+use crate::startup::recover::ScannedFile;
+use storescope_bytes::decode::num::{distance, long_of, pos_of};
+use storescope_bytes::decode::{Cursor, java};
+use storescope_bytes::store::find::end_of_data;
+use storescope_bytes::store::stripes::RecordTotals as _;
+use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, StorePath};
+use storescope_model::Location;
+use storescope_model::result::outcome::{Amount, Ledger};
 
 /// The byte totals of the log, with the ranges that are truncated or skipped.
 #[derive(Default)]

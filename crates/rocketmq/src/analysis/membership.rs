@@ -2,22 +2,22 @@
 //! with other replicas, and which identity it presents to the controller.
 //!
 //! Two related topics are handled elsewhere. The recovery steps show which part of the log is not
-//! dispatched until the broker has a role, and [`crate::contents::node_pair`] works out how a
+//! dispatched until the broker has a role, and [`storescope_model::contents::node_pair`] works out how a
 //! replica is truncated to match a given master.
 
-use crate::facts;
-use crate::model::finding::Hazard;
-use crate::model::versions::release::ReleaseRuleSet as _;
-use crate::model::{Fact, Finding, Location, Severity};
-use crate::rocketmq::format::broker_identity::BrokerIdentity;
-use crate::rocketmq::format::layout::{EPOCHS, IDENTITY};
-use crate::rocketmq::ids;
-use crate::rocketmq::release::{ConfirmOffset, SupportedRelease};
-use crate::rocketmq::startup::StartupContext;
-use crate::rocketmq::startup::metadata::membership::{
+use crate::format::broker_identity::BrokerIdentity;
+use crate::format::layout::{EPOCHS, IDENTITY};
+use crate::ids;
+use crate::release::{ConfirmOffset, SupportedRelease};
+use crate::startup::StartupContext;
+use crate::startup::metadata::membership::{
     EpochLoadResult, RegistrationState, read_epochs, read_identity,
 };
-use crate::store::{ReadError, StorePath};
+use storescope_bytes::store::{ReadError, StorePath};
+use storescope_model::facts;
+use storescope_model::finding::Hazard;
+use storescope_model::versions::release::ReleaseRuleSet as _;
+use storescope_model::{Fact, Finding, Location, Severity};
 
 /// Returns the findings about the epoch and identity files. There are none outside controller mode.
 pub(crate) fn epoch_and_identity_findings(

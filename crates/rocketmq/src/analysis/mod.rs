@@ -33,23 +33,23 @@ use super::options;
 use super::release::{BROKER_INFO, Release};
 use super::startup::common::store_log::SimulatedBrokerLog;
 use super::startup::{StartupContext, StartupError, StartupResult, TIMER_TOPIC};
-use crate::broker::{BadSetting, RecoveryOptions, RecoveryResult};
-use crate::contents::consumer_offsets::LogEnds;
-use crate::decode::num::pos_of;
-use crate::facts;
-use crate::model::replay::map::StoreMap;
-use crate::model::replay::sub_steps::{SubStepRange, SubStepRecorder, SubSteps};
-use crate::model::result::outcome::{
-    BrokerUsed, EntryCounts, Outcome, Stage, StageName, StartupEnd,
-};
-use crate::model::result::preview::StartupPreview;
-use crate::model::{Fact, Finding, Location, Progress, Scope, Severity};
-use crate::rocketmq::ids;
-use crate::store::{Store, StorePath};
+use crate::ids;
 use index_lost::LostIndexEntries;
 use ledger::ClassifiedLog;
 use std::collections::BTreeSet;
 use std::rc::Rc;
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::broker::{BadSetting, RecoveryOptions, RecoveryResult};
+use storescope_model::contents::consumer_offsets::LogEnds;
+use storescope_model::facts;
+use storescope_model::replay::map::StoreMap;
+use storescope_model::replay::sub_steps::{SubStepRange, SubStepRecorder, SubSteps};
+use storescope_model::result::outcome::{
+    BrokerUsed, EntryCounts, Outcome, Stage, StageName, StartupEnd,
+};
+use storescope_model::result::preview::StartupPreview;
+use storescope_model::{Fact, Finding, Location, Progress, Scope, Severity};
 
 /// Simulates the broker's startup on a store, and returns the complete result.
 ///
@@ -321,7 +321,7 @@ impl StartupContext<'_> {
         let marks = self.observations.marks();
         self.recorder.append_log_to_last_step(self.store_log.take());
         let (trace, mut rules) = self.recorder.finish();
-        crate::rocketmq::rules::cite_method_that_runs(&mut rules, self.observations.last_exit_ok);
+        crate::rules::cite_method_that_runs(&mut rules, self.observations.last_exit_ok);
         let memory = BrokerStateAfterStartup {
             dispatched_bytes,
             checkpoint_time: (self.observations.checkpoint_before.as_ref())

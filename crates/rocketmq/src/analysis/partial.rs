@@ -2,21 +2,21 @@
 //! older files recovery would read. All files have the same size, so the missing names can be
 //! computed.
 //!
-//! Folders that are missing entirely are handled in [`crate::rocketmq::open::parts`]. Gaps between
+//! Folders that are missing entirely are handled in [`crate::open::parts`]. Gaps between
 //! files are reported by recovery.
 
-use crate::decode::num::long_len;
-use crate::facts;
-use crate::model::replay::map::LaneKind;
-use crate::model::result::partial_log::MissingLogFilesCause;
-use crate::model::{Fact, Finding, Location, Severity};
-use crate::rocketmq::format::layout;
-use crate::rocketmq::ids;
-use crate::rocketmq::release::{CleanShutdownScanStart, ReputStart};
-use crate::rocketmq::startup::queues::consume_queues::first_log_offset;
-use crate::rocketmq::startup::recover::RecoveryMode;
-use crate::rocketmq::startup::{LOG_LANE, StartupContext};
-use crate::store::StorePath;
+use crate::format::layout;
+use crate::ids;
+use crate::release::{CleanShutdownScanStart, ReputStart};
+use crate::startup::queues::consume_queues::first_log_offset;
+use crate::startup::recover::RecoveryMode;
+use crate::startup::{LOG_LANE, StartupContext};
+use storescope_bytes::decode::num::long_len;
+use storescope_bytes::store::StorePath;
+use storescope_model::facts;
+use storescope_model::replay::map::LaneKind;
+use storescope_model::result::partial_log::MissingLogFilesCause;
+use storescope_model::{Fact, Finding, Location, Severity};
 
 /// The number of files that a scan from the third last file reads.
 const FILES_IN_CLEAN_SCAN: i64 = 3;

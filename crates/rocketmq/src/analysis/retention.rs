@@ -17,22 +17,22 @@
 //! `MappedFileQueue#deleteExpiredFileByTime`, `#deleteExpiredFileByOffset`,
 //! `IndexService#deleteExpiredFile`.
 
-use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::decode::num::pos_of;
-use crate::facts;
-use crate::model::retention::{DeletionReason, RetentionForecast, ScheduledDeletion};
-use crate::model::{Fact, Finding, Location, Scope, Severity};
-use crate::rocketmq::contents::inspect::settings_of;
-use crate::rocketmq::contents::running::RunningBroker;
-use crate::rocketmq::format::consume_queue::UNIT;
-use crate::rocketmq::format::index_file::read_header;
-use crate::rocketmq::format::layout;
-use crate::rocketmq::ids;
-use crate::rocketmq::options::{Settings, is_hour_list};
-use crate::rocketmq::release::Release;
-use crate::store::{DiskUsage, ReadAt, ReadError, Store};
+use crate::contents::inspect::settings_of;
+use crate::contents::running::RunningBroker;
+use crate::format::consume_queue::UNIT;
+use crate::format::index_file::read_header;
+use crate::format::layout;
+use crate::ids;
+use crate::options::{Settings, is_hour_list};
+use crate::release::Release;
 use std::collections::BTreeMap;
 use std::ops::Range;
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::store::{DiskUsage, ReadAt, ReadError, Store};
+use storescope_model::broker::{RecoveryOptions, RecoveryResult};
+use storescope_model::facts;
+use storescope_model::retention::{DeletionReason, RetentionForecast, ScheduledDeletion};
+use storescope_model::{Fact, Finding, Location, Scope, Severity};
 
 const HOUR: i64 = 3_600_000;
 

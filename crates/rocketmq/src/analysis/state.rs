@@ -1,25 +1,25 @@
 //! Dumps the simulated broker's state as JSON, with the member names that the dumps of real brokers
 //! use. The differential tests compare the two member by member. No other file knows these names.
 
-use crate::decode::Cursor;
-use crate::decode::crc::rocketmq_crc32;
-use crate::decode::num::{java_div, long_len, pos_of, usize_of};
-use crate::model::result::outcome::{EndKind, StartupEnd, StateTree};
-use crate::rocketmq::format::checkpoint::parse_checkpoint;
-use crate::rocketmq::format::consume_queue::{self, UNIT_U64};
-use crate::rocketmq::format::layout;
-use crate::rocketmq::release::ReputStart;
-use crate::rocketmq::rules;
-use crate::rocketmq::startup::StartupContext;
-use crate::rocketmq::startup::common::mapped_file_queue::{MappedFile, MappedFileQueue};
-use crate::rocketmq::startup::common::store_log::lines;
-use crate::rocketmq::startup::dledger::DLedgerState;
-use crate::rocketmq::startup::key_index::index_service::{IndexFile, slots_crc};
-use crate::rocketmq::startup::key_index::lazy_rebuild::for_each_index_entry;
-use crate::rocketmq::startup::queues::consume_queues::ConsumeQueue;
-use crate::rocketmq::startup::recover::RecoveryMode;
-use crate::store::{ReadError, ReadWindow, StorePath};
+use crate::format::checkpoint::parse_checkpoint;
+use crate::format::consume_queue::{self, UNIT_U64};
+use crate::format::layout;
+use crate::release::ReputStart;
+use crate::rules;
+use crate::startup::StartupContext;
+use crate::startup::common::mapped_file_queue::{MappedFile, MappedFileQueue};
+use crate::startup::common::store_log::lines;
+use crate::startup::dledger::DLedgerState;
+use crate::startup::key_index::index_service::{IndexFile, slots_crc};
+use crate::startup::key_index::lazy_rebuild::for_each_index_entry;
+use crate::startup::queues::consume_queues::ConsumeQueue;
+use crate::startup::recover::RecoveryMode;
 use serde_json::{Map, Value, json};
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::crc::rocketmq_crc32;
+use storescope_bytes::decode::num::{java_div, long_len, pos_of, usize_of};
+use storescope_bytes::store::{ReadError, ReadWindow, StorePath};
+use storescope_model::result::outcome::{EndKind, StartupEnd, StateTree};
 
 /// Sorts log lines as the dumps of real brokers do. Lines are grouped by thread. Lines about a
 /// folder's entries are sorted by name, because the listing order is undefined.
@@ -173,7 +173,7 @@ fn read_abort_backup_file(broker: &StartupContext<'_>) -> Option<String> {
     let file = broker.disk.find(&layout::abort_backup_file())?;
     let mut bytes = vec![0; usize_of(broker.disk.size(file).min(1 << 10))];
     broker.disk.reader(file).read_exact_at(0, &mut bytes).ok()?;
-    Some(crate::decode::java::string(&bytes).into_owned())
+    Some(storescope_bytes::decode::java::string(&bytes).into_owned())
 }
 
 fn input_log_file_names(broker: &StartupContext<'_>) -> Vec<String> {

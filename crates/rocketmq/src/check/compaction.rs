@@ -5,17 +5,17 @@
 
 use super::CheckContext;
 use super::log::reject_oversized;
-use crate::decode::num::pos_of;
-use crate::decode::{Cursor, java};
-use crate::facts;
-use crate::model::finding_collector::FindingCollector;
-use crate::model::{Location, Scope, Severity};
-use crate::rocketmq::format::batch_queue::{self, UNIT};
-use crate::rocketmq::format::layout::{COMPACTION_LOG, COMPACTION_QUEUE};
-use crate::rocketmq::ids;
-use crate::rocketmq::startup::record::check_message::{RecordCheckOptions, RecordCheckResult};
-use crate::rocketmq::startup::record::log_walker::LogWalker;
-use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
+use crate::format::batch_queue::{self, UNIT};
+use crate::format::layout::{COMPACTION_LOG, COMPACTION_QUEUE};
+use crate::ids;
+use crate::startup::record::check_message::{RecordCheckOptions, RecordCheckResult};
+use crate::startup::record::log_walker::LogWalker;
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::decode::{Cursor, java};
+use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, StorePath};
+use storescope_model::facts;
+use storescope_model::finding_collector::FindingCollector;
+use storescope_model::{Location, Scope, Severity};
 
 /// A file of a store, with its path.
 type File<'s> = (&'s StorePath, &'s dyn ReadAt);

@@ -1,13 +1,13 @@
 //! Sorts the findings of a check, and links each to the recovery step that depends on it.
 
-use crate::facts;
-use crate::model::finding::StepReference;
-use crate::model::finding_collector::FindingCollector;
-use crate::model::replay::rule::StepKind;
-use crate::model::replay::trace::{Change, LaneMove, Step};
-use crate::model::{Finding, Location, Outcome, Severity};
-use crate::rocketmq::ids;
-use crate::rocketmq::rules;
+use crate::ids;
+use crate::rules;
+use storescope_model::facts;
+use storescope_model::finding::StepReference;
+use storescope_model::finding_collector::FindingCollector;
+use storescope_model::replay::rule::StepKind;
+use storescope_model::replay::trace::{Change, LaneMove, Step};
+use storescope_model::{Finding, Location, Outcome, Severity};
 
 /// Returns the findings of the check and of the recovery together, the most severe first. Those
 /// about harm that occurs only after startup are left out.

@@ -8,18 +8,18 @@
 
 use super::units;
 use super::{CheckContext, LogMessage};
-use crate::decode::num::{long_of, pos_of, u64_of, usize_of};
-use crate::decode::{Cursor, java};
-use crate::facts;
-use crate::model::finding_collector::FindingCollector;
-use crate::model::{Location, Scope, Severity};
-use crate::rocketmq::format::index_file::{self, ENTRY, HEADER, IndexEntry, IndexHeader, SLOT};
-use crate::rocketmq::format::layout::{self, FileRole, Layout};
-use crate::rocketmq::format::message::{self, Transaction};
-use crate::rocketmq::ids;
-use crate::rocketmq::options::Settings;
-use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use crate::format::index_file::{self, ENTRY, HEADER, IndexEntry, IndexHeader, SLOT};
+use crate::format::layout::{self, FileRole, Layout};
+use crate::format::message::{self, Transaction};
+use crate::ids;
+use crate::options::Settings;
 use std::cmp::Ordering;
+use storescope_bytes::decode::num::{long_of, pos_of, u64_of, usize_of};
+use storescope_bytes::decode::{Cursor, java};
+use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use storescope_model::facts;
+use storescope_model::finding_collector::FindingCollector;
+use storescope_model::{Location, Scope, Severity};
 
 /// The number of the first entry of a file. Entry 0 is never used.
 const FIRST_ENTRY: i64 = 1;

@@ -10,21 +10,21 @@
 use super::index::IndexChecker;
 use super::units::{QueueChecker, QueueEntryPresence};
 use super::{CheckContext, LogMessage};
-use crate::decode::Cursor;
-use crate::decode::num::{long_of, pos_of, u64_of, usize_of};
-use crate::facts;
-use crate::model::finding_collector::FindingCollector;
-use crate::model::{Fact, Facts, Location, Scope, Severity};
-use crate::rocketmq::format::dledger;
-use crate::rocketmq::format::layout::{self, FileRole, Layout};
-use crate::rocketmq::format::message::{self, INT_LEN, LONG_LEN};
-use crate::rocketmq::ids;
-use crate::rocketmq::rules;
-use crate::rocketmq::startup::record::check_message::{InvalidRecord, RecordCheckResult};
-use crate::rocketmq::startup::record::log_walker::LogWalker;
-use crate::rocketmq::startup::record::reject::RejectReason;
-use crate::store::find::{end_of_data_before, search};
-use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
+use crate::format::dledger;
+use crate::format::layout::{self, FileRole, Layout};
+use crate::format::message::{self, INT_LEN, LONG_LEN};
+use crate::ids;
+use crate::rules;
+use crate::startup::record::check_message::{InvalidRecord, RecordCheckResult};
+use crate::startup::record::log_walker::LogWalker;
+use crate::startup::record::reject::RejectReason;
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::{long_of, pos_of, u64_of, usize_of};
+use storescope_bytes::store::find::{end_of_data_before, search};
+use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, StorePath};
+use storescope_model::facts;
+use storescope_model::finding_collector::FindingCollector;
+use storescope_model::{Fact, Facts, Location, Scope, Severity};
 
 /// A commit log file and its start offset.
 struct LogFile {

@@ -28,14 +28,14 @@ use super::rules;
 use super::startup::record::check_message::{BrokerCopyBufferSize, RecordCheckOptions};
 use super::startup::record::delay_levels::DelayLevels;
 use super::startup::record::dispatch_request::DispatchRequest;
-use crate::broker::{BadSetting, RecoveryOptions};
-use crate::facts;
-use crate::model::finding_collector::FindingCollector;
-use crate::model::result::check_report::{CheckReport, CheckTotals};
-use crate::model::{Fact, Location, Outcome, Progress, Severity};
-use crate::rocketmq::ids;
-use crate::store::{ReadError, Store, StorePath};
+use crate::ids;
 use index::IndexChecker;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::{BadSetting, RecoveryOptions};
+use storescope_model::facts;
+use storescope_model::finding_collector::FindingCollector;
+use storescope_model::result::check_report::{CheckReport, CheckTotals};
+use storescope_model::{Fact, Location, Outcome, Progress, Severity};
 use units::QueueChecker;
 
 /// An intact message and its location in the log.

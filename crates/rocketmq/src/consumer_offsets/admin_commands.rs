@@ -1,14 +1,14 @@
 //! What the printed `mqadmin` commands depend on, apart from the fault that they correct.
 
 use super::tables::DEFAULT_QUEUES;
-use crate::facts;
-use crate::model::{Fact, Facts};
-use crate::rocketmq::format::{fastjson, layout};
-use crate::rocketmq::options::SERVER_SIDE_RESET;
-use crate::rocketmq::options::file::EffectiveSettings;
-use crate::rocketmq::release::Release;
-use crate::rocketmq::startup::metadata::config::LoadedConfig;
+use crate::format::{fastjson, layout};
+use crate::options::SERVER_SIDE_RESET;
+use crate::options::file::EffectiveSettings;
+use crate::release::Release;
+use crate::startup::metadata::config::LoadedConfig;
 use serde_json::Value;
+use storescope_model::facts;
+use storescope_model::{Fact, Facts};
 
 /// Returns true if the broker applies the offset of `resetOffsetByTime -o` itself
 /// (`AdminBrokerProcessor#resetOffset`). Otherwise that command moves the connected consumers to

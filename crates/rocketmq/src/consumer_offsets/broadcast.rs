@@ -4,19 +4,19 @@
 //! The broker never reads these files: each client resumes from its own. Source:
 //! `LocalFileOffsetStore`.
 
-use crate::contents::consumer_offsets::{ConsumerOffsetFile, GroupProgress};
-use crate::contents::rows::Explanation;
-use crate::facts;
-use crate::model::finding_collector::FindingCollector;
-use crate::model::{Fact, Location, Severity};
-use crate::rocketmq::contents::running::RunningBroker;
-use crate::rocketmq::format::{fastjson, layout};
-use crate::rocketmq::ids;
-use crate::rocketmq::release::Release;
-use crate::rocketmq::startup::metadata::config;
-use crate::store::{ReadError, Store, StorePath};
+use crate::contents::running::RunningBroker;
+use crate::format::{fastjson, layout};
+use crate::ids;
+use crate::release::Release;
+use crate::startup::metadata::config;
 use serde_json::Value;
 use std::collections::BTreeMap;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::contents::consumer_offsets::{ConsumerOffsetFile, GroupProgress};
+use storescope_model::contents::rows::Explanation;
+use storescope_model::facts;
+use storescope_model::finding_collector::FindingCollector;
+use storescope_model::{Fact, Location, Severity};
 
 /// The offset file of one broadcasting client.
 pub struct BroadcastClient {

@@ -8,17 +8,17 @@
 //!
 //! Source: `CommitLog#recoverAbnormally`, `ConsumeQueueStore#compensateForHA`.
 
-use crate::contents::consumer_offsets::{QueueEnds, ReplicaEpochState};
-use crate::facts;
-use crate::model::finding_collector::FindingCollector;
-use crate::model::{Location, Severity};
-use crate::rocketmq::contents::running::{BrokerStateAfterStartup, RunningBroker};
-use crate::rocketmq::format::checkpoint::FIELD_LEN;
-use crate::rocketmq::format::layout;
-use crate::rocketmq::ids;
-use crate::rocketmq::release::Release;
-use crate::rocketmq::startup::metadata::membership::{EpochLoadResult, read_epochs};
-use crate::store::{ReadError, Store};
+use crate::contents::running::{BrokerStateAfterStartup, RunningBroker};
+use crate::format::checkpoint::FIELD_LEN;
+use crate::format::layout;
+use crate::ids;
+use crate::release::Release;
+use crate::startup::metadata::membership::{EpochLoadResult, read_epochs};
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::contents::consumer_offsets::{QueueEnds, ReplicaEpochState};
+use storescope_model::facts;
+use storescope_model::finding_collector::FindingCollector;
+use storescope_model::{Location, Severity};
 
 /// The position of `confirmPhyOffset` in the checkpoint file.
 const CONFIRM_OFFSET_AT: u64 = 32;

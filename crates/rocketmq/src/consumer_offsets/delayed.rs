@@ -4,17 +4,17 @@
 //! A delivered message appears in the log a second time, under its real topic and with the same
 //! unique key.
 
-use crate::facts;
-use crate::model::{Finding, Location, Severity};
-use crate::rocketmq::analysis::losses::log_search::LogSearch;
-use crate::rocketmq::contents::running::RunningBroker;
-use crate::rocketmq::ids;
-use crate::rocketmq::records::{self, RecordDetail, ScanItem};
-use crate::rocketmq::startup::metadata::config::LoadedConfig;
-use crate::rocketmq::startup::record::check_message::SCHEDULE_TOPIC;
-use crate::rocketmq::startup::record::dispatch_request::DispatchProperties;
-use crate::store::{ReadError, Store};
+use crate::analysis::losses::log_search::LogSearch;
+use crate::contents::running::RunningBroker;
+use crate::ids;
+use crate::records::{self, RecordDetail, ScanItem};
+use crate::startup::metadata::config::LoadedConfig;
+use crate::startup::record::check_message::SCHEDULE_TOPIC;
+use crate::startup::record::dispatch_request::DispatchProperties;
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::facts;
+use storescope_model::{Finding, Location, Severity};
 
 /// The default `flushDelayOffsetInterval` in milliseconds. After any crash the file may be this
 /// old.

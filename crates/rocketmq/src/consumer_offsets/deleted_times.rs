@@ -3,17 +3,15 @@
 //! index records the store time of each keyed message to the second.
 
 use super::resume::is_below_minimum;
-use crate::contents::consumer_offsets::{GroupProgress, MessageSpan};
-use crate::decode::Cursor;
-use crate::decode::num::long_of;
-use crate::rocketmq::contents::running::RunningBroker;
-use crate::rocketmq::format::consume_queue::Unit;
-use crate::rocketmq::format::index_file::{
-    self, ENTRY, IndexEntry, IndexHeader, entry_at, read_header,
-};
-use crate::rocketmq::format::layout;
-use crate::rocketmq::options::Settings;
-use crate::store::{ReadAt, ReadError, Store, StorePath};
+use crate::contents::running::RunningBroker;
+use crate::format::consume_queue::Unit;
+use crate::format::index_file::{self, ENTRY, IndexEntry, IndexHeader, entry_at, read_header};
+use crate::format::layout;
+use crate::options::Settings;
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::long_of;
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_model::contents::consumer_offsets::{GroupProgress, MessageSpan};
 
 const SECOND_MS: i64 = 1000;
 

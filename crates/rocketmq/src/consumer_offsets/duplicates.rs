@@ -6,19 +6,19 @@
 
 use super::reasons;
 use super::resume;
-use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::contents::consumer_offsets::ConsumerOffsets;
-use crate::contents::rows::RecoveredLogState;
-use crate::model::Finding;
-use crate::model::replay::trace::StoreSnapshotPoint;
-use crate::rocketmq::contents::look_up;
-use crate::rocketmq::contents::running::RunningBroker;
-use crate::rocketmq::format::{layout, topics};
-use crate::rocketmq::ids;
-use crate::rocketmq::release::Release;
-use crate::rocketmq::startup::TIMER_TOPIC;
-use crate::rocketmq::startup::record::check_message::SCHEDULE_TOPIC;
-use crate::store::{ReadError, Store};
+use crate::contents::look_up;
+use crate::contents::running::RunningBroker;
+use crate::format::{layout, topics};
+use crate::ids;
+use crate::release::Release;
+use crate::startup::TIMER_TOPIC;
+use crate::startup::record::check_message::SCHEDULE_TOPIC;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::Finding;
+use storescope_model::broker::{RecoveryOptions, RecoveryResult};
+use storescope_model::contents::consumer_offsets::ConsumerOffsets;
+use storescope_model::contents::rows::RecoveredLogState;
+use storescope_model::replay::trace::StoreSnapshotPoint;
 
 /// The ids of the findings that count redelivered delayed messages, the most precise first.
 const DELAYED_REDELIVERY_FINDINGS: [&str; 3] = [

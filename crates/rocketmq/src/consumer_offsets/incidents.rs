@@ -1,31 +1,33 @@
 //! Diagnoses consumer incidents from committed offsets that do not fit their queues. Each finding
 //! gives the evidence and the recommended action.
 //!
-//! Harm that startup causes is found by [`crate::rocketmq::analysis::hazards`], and damage by
-//! [`crate::rocketmq::check`].
+//! Harm that startup causes is found by [`crate::analysis::hazards`], and damage by
+//! [`crate::check`].
 
 use super::admin_commands::TopicOptions;
 use super::resume::{is_below_minimum, is_reset_to_zero, message_span};
 use super::routes::{Routes, is_built_in_topic, missing_group_findings};
 use super::tables::{self, CommittedOffsets, ConfigTables};
 use super::{BrokerConfig, UNKNOWN_TIME, delayed};
-use crate::contents::consumer_offsets::{ConsumerOffsets, GroupProgress, MessageSpan, QueueEnds};
-use crate::decode::num::{long_len, pos_of};
-use crate::facts;
-use crate::model::finding_collector::FindingCollector;
-use crate::model::replay::reserved_names::is_built_in_group;
-use crate::model::{Fact, Finding, Location, Outcome, Scope, Severity};
-use crate::rocketmq::contents::running::RunningBroker;
-use crate::rocketmq::format::auxiliary::AuxiliaryStore;
-use crate::rocketmq::format::{fastjson, layout, topics};
-use crate::rocketmq::history::{History, may_have_joined_late};
-use crate::rocketmq::ids;
-use crate::rocketmq::open::parts::{is_config_lost, is_queue_unknown, lacks_queue};
-use crate::rocketmq::options::DOUBLE_WRITE;
-use crate::rocketmq::startup::metadata::config::{self, LoadedConfig};
-use crate::rocketmq::startup::metadata::config_in_rocksdb::has_metadata_database;
-use crate::store::{ReadError, Store, StorePath};
+use crate::contents::running::RunningBroker;
+use crate::format::auxiliary::AuxiliaryStore;
+use crate::format::{fastjson, layout, topics};
+use crate::history::{History, may_have_joined_late};
+use crate::ids;
+use crate::open::parts::{is_config_lost, is_queue_unknown, lacks_queue};
+use crate::options::DOUBLE_WRITE;
+use crate::startup::metadata::config::{self, LoadedConfig};
+use crate::startup::metadata::config_in_rocksdb::has_metadata_database;
 use std::collections::BTreeSet;
+use storescope_bytes::decode::num::{long_len, pos_of};
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::contents::consumer_offsets::{
+    ConsumerOffsets, GroupProgress, MessageSpan, QueueEnds,
+};
+use storescope_model::facts;
+use storescope_model::finding_collector::FindingCollector;
+use storescope_model::replay::reserved_names::is_built_in_group;
+use storescope_model::{Fact, Finding, Location, Outcome, Scope, Severity};
 
 const MINUTE_MS: i64 = 60_000;
 /// A broker first saves the committed offsets this long after its startup.

@@ -45,23 +45,23 @@ use super::records;
 use super::release::Release;
 use super::startup::MAX_PHY_OFFSET_OF_CONSUME_QUEUE;
 use super::startup::metadata::config::{self, LoadedConfig};
-use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::contents::consumer_offsets::{
-    ConsumerOffsetFile, ConsumerOffsets, DispatchLag, GroupProgress, LogEnds, QueueEnds,
-};
-use crate::contents::rows::{Explanation, RecoveredLogState};
-use crate::facts;
-use crate::model::finding_collector::FindingCollector;
-use crate::model::replay::trace::StoreSnapshotPoint;
-use crate::model::{Finding, Outcome, Severity};
-use crate::rocketmq::ids;
-use crate::store::{ReadError, Store, StorePath};
+use crate::ids;
 pub(crate) use duplicates::count_redelivered;
 pub use duplicates::delivered_twice;
 pub(crate) use past_end::{find_unread_messages, unread_messages_note};
 use retention::UnreadMessageRetention;
 pub(crate) use routes::may_lack_routes;
 use std::collections::BTreeSet;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::{RecoveryOptions, RecoveryResult};
+use storescope_model::contents::consumer_offsets::{
+    ConsumerOffsetFile, ConsumerOffsets, DispatchLag, GroupProgress, LogEnds, QueueEnds,
+};
+use storescope_model::contents::rows::{Explanation, RecoveredLogState};
+use storescope_model::facts;
+use storescope_model::finding_collector::FindingCollector;
+use storescope_model::replay::trace::StoreSnapshotPoint;
+use storescope_model::{Finding, Outcome, Severity};
 use tables::ConfigTables;
 
 /// The maximum number of queues that a table takes from the topic configuration, which can claim

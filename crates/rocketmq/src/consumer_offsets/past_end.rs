@@ -14,25 +14,25 @@
 //! | None of these, as for a queue that began again | The queue's first message |
 
 use super::tables::{CommittedOffsets, ConfigTables, parse_committed_offsets};
-use crate::broker::advisor::SimulatedStartup;
-use crate::contents::consumer_offsets::{ConsumerOffsets, GroupProgress};
-use crate::contents::rows::RecoveredLogState;
-use crate::decode::num::pos_of;
-use crate::facts;
-use crate::model::finding::FindingRole;
-use crate::model::replay::trace::StoreSnapshotPoint;
-use crate::model::{Fact, Finding, Scope, Severity};
-use crate::rocketmq::contents::look_up;
-use crate::rocketmq::contents::running::RunningBroker;
-use crate::rocketmq::format::{fastjson, layout};
-use crate::rocketmq::open::detect_version::read_checkpoint;
-use crate::rocketmq::release::Release;
-use crate::rocketmq::startup::metadata::config;
-use crate::rocketmq::{earlier_truncation, ids};
-use crate::store::{ReadError, StorePath};
+use crate::contents::look_up;
+use crate::contents::running::RunningBroker;
+use crate::format::{fastjson, layout};
+use crate::open::detect_version::read_checkpoint;
+use crate::release::Release;
+use crate::startup::metadata::config;
+use crate::{earlier_truncation, ids};
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::store::{ReadError, StorePath};
+use storescope_model::broker::advisor::SimulatedStartup;
+use storescope_model::contents::consumer_offsets::{ConsumerOffsets, GroupProgress};
+use storescope_model::contents::rows::RecoveredLogState;
+use storescope_model::facts;
+use storescope_model::finding::FindingRole;
+use storescope_model::replay::trace::StoreSnapshotPoint;
+use storescope_model::{Fact, Finding, Scope, Severity};
 
 /// After a crash, an offset counts as that of a lost tail if the group would otherwise receive this
 /// many messages for each that the queue lacks. New traffic would stop so near to the old offset

@@ -1,7 +1,8 @@
 //! The ids of the explanations of where a group resumes. The JSON output contains their values.
 
 pub(super) const ALL_READ: &str = "all-read";
-pub(super) const BEYOND_TO_END: &str = crate::contents::consumer_offsets::MOVED_TO_QUEUE_END;
+pub(super) const BEYOND_TO_END: &str =
+    storescope_model::contents::consumer_offsets::MOVED_TO_QUEUE_END;
 pub(super) const BEYOND_TO_START: &str = "beyond-to-start";
 pub(super) const CACHE_DECIDES: &str = "cache-decides";
 pub(super) const CIRCLE: &str = "circle";

@@ -2,15 +2,17 @@
 //! `ConsumerManageProcessor#queryConsumerOffset` and its pulls.
 
 use super::reasons;
-use crate::contents::consumer_offsets::{GroupProgress, LogEnds, MessageSpan, NextDelivery};
-use crate::contents::rows::Explanation;
-use crate::decode::num::pos_of;
-use crate::facts;
-use crate::model::{Fact, Facts};
-use crate::rocketmq::contents::running::{OffsetReset, PullOutcome, PullResult, RunningBroker};
-use crate::rocketmq::format::topics::RETRY_PREFIX;
-use crate::rocketmq::release::Release;
-use crate::store::ReadError;
+use crate::contents::running::{OffsetReset, PullOutcome, PullResult, RunningBroker};
+use crate::format::topics::RETRY_PREFIX;
+use crate::release::Release;
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::store::ReadError;
+use storescope_model::contents::consumer_offsets::{
+    GroupProgress, LogEnds, MessageSpan, NextDelivery,
+};
+use storescope_model::contents::rows::Explanation;
+use storescope_model::facts;
+use storescope_model::{Fact, Facts};
 
 /// Returns where a group resumes in one queue. `position` is its committed offset, if it has one.
 pub fn resume_point(

@@ -1,23 +1,23 @@
 //! Works out which unread messages retention deletes next, and how much time each group has left.
-//! The retention rules are in [`crate::rocketmq::analysis::retention`].
+//! The retention rules are in [`crate::analysis::retention`].
 
 use super::{UNKNOWN_TIME, resume};
-use crate::broker::RecoveryOptions;
-use crate::contents::consumer_offsets::{
+use crate::analysis::retention::LogFileAges;
+use crate::contents::running::RunningBroker;
+use crate::format::layout;
+use crate::ids;
+use crate::options::Settings;
+use std::collections::BTreeMap;
+use storescope_bytes::decode::num::u64_of;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::contents::consumer_offsets::{
     ConsumerOffsets, GroupProgress, MessageSpan, RetentionDeadline,
 };
-use crate::decode::num::u64_of;
-use crate::facts;
-use crate::model::finding_collector::FindingCollector;
-use crate::model::retention::Downtime;
-use crate::model::{Fact, Location, Scope, Severity};
-use crate::rocketmq::analysis::retention::LogFileAges;
-use crate::rocketmq::contents::running::RunningBroker;
-use crate::rocketmq::format::layout;
-use crate::rocketmq::ids;
-use crate::rocketmq::options::Settings;
-use crate::store::{ReadError, Store};
-use std::collections::BTreeMap;
+use storescope_model::facts;
+use storescope_model::finding_collector::FindingCollector;
+use storescope_model::retention::Downtime;
+use storescope_model::{Fact, Location, Scope, Severity};
 
 /// Works out when retention deletes the messages that consumer groups have not read yet.
 pub struct UnreadMessageRetention<'r> {

@@ -3,16 +3,16 @@
 //! range leaves an event in `OFFSET_MOVED_EVENT`.
 
 use super::{UNKNOWN_TIME, resume};
-use crate::contents::consumer_offsets::{ConsumerOffsets, GroupProgress, QueueEnds};
-use crate::decode::num::pos_of;
-use crate::facts;
-use crate::model::finding_collector::FindingCollector;
-use crate::model::{Fact, Location, Scope, Severity};
-use crate::rocketmq::contents::running::RunningBroker;
-use crate::rocketmq::format::layout;
-use crate::rocketmq::format::topics::{DEAD_LETTER_PREFIX, RETRY_PREFIX};
-use crate::rocketmq::ids;
-use crate::store::ReadError;
+use crate::contents::running::RunningBroker;
+use crate::format::layout;
+use crate::format::topics::{DEAD_LETTER_PREFIX, RETRY_PREFIX};
+use crate::ids;
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::store::ReadError;
+use storescope_model::contents::consumer_offsets::{ConsumerOffsets, GroupProgress, QueueEnds};
+use storescope_model::facts;
+use storescope_model::finding_collector::FindingCollector;
+use storescope_model::{Fact, Location, Scope, Severity};
 
 /// The topic in which the broker records each pull outside a queue's range
 /// (`PullMessageProcessor#generateOffsetMovedEvent`).

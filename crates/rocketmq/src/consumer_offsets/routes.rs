@@ -3,21 +3,21 @@
 
 use super::BrokerConfig;
 use super::tables::ConfigTables;
-use crate::broker::RecoveryResult;
-use crate::contents::consumer_offsets::QueueEnds;
-use crate::decode::num::pos_of;
-use crate::facts;
-use crate::model::finding_collector::FindingCollector;
-use crate::model::replay::reserved_names::is_built_in_group;
-use crate::model::{Fact, Facts, Finding, Location, Scope, Severity};
-use crate::rocketmq::contents::running::RunningBroker;
-use crate::rocketmq::format::{layout, message};
-use crate::rocketmq::ids;
-use crate::rocketmq::records::Record;
-use crate::rocketmq::release::Release;
-use crate::rocketmq::startup::metadata::config;
-use crate::store::{ReadError, Store, StorePath};
+use crate::contents::running::RunningBroker;
+use crate::format::{layout, message};
+use crate::ids;
+use crate::records::Record;
+use crate::release::Release;
+use crate::startup::metadata::config;
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::RecoveryResult;
+use storescope_model::contents::consumer_offsets::QueueEnds;
+use storescope_model::facts;
+use storescope_model::finding_collector::FindingCollector;
+use storescope_model::replay::reserved_names::is_built_in_group;
+use storescope_model::{Fact, Facts, Finding, Location, Scope, Severity};
 
 /// The name prefixes of the topics that the broker creates for itself or for each group.
 const BUILT_IN_TOPICS: [&str; 11] = [

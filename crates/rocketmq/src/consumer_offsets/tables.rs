@@ -1,11 +1,11 @@
 //! Parses the topics, the groups and the committed offsets from the broker's files in `config/`.
 
-use crate::model::replay::reserved_names::is_built_in_group;
-use crate::rocketmq::format::{fastjson, layout};
-use crate::rocketmq::release::Release;
-use crate::rocketmq::startup::metadata::config::LoadedConfig;
+use crate::format::{fastjson, layout};
+use crate::release::Release;
+use crate::startup::metadata::config::LoadedConfig;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_model::replay::reserved_names::is_built_in_group;
 
 /// The queue counts that are configured for a topic.
 pub struct TopicQueueCounts {

@@ -6,23 +6,23 @@
 
 use super::extension::{self, ResolvedTagsCode};
 use super::messages::{LocatedMessage, MessageLookup, MessageReader};
-use crate::contents::rows::{
+use crate::format::index_file::{entry_at, read_header};
+use crate::format::layout::{self, FileRole, Layout};
+use crate::format::message::{self, Transaction};
+use crate::format::{consume_queue, index_file};
+use crate::options::Settings;
+use crate::startup::record::check_message::SCHEDULE_TOPIC;
+use storescope_bytes::decode::num::{java_div, long_of, pos_of, usize_of};
+use storescope_bytes::decode::{Cursor, FieldTree, java};
+use storescope_bytes::store::find::end_of_data;
+use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use storescope_model::contents::rows::{
     EntryRow, Explanation, FileEntryRange, QueueOrIndexEntryList, RecoveredLogState, RowFate,
 };
-use crate::decode::num::{java_div, long_of, pos_of, usize_of};
-use crate::decode::{Cursor, FieldTree, java};
-use crate::facts;
-use crate::model::replay::map::LaneKind;
-use crate::model::replay::trace::StoreSnapshotPoint;
-use crate::model::{Fact, Location};
-use crate::rocketmq::format::index_file::{entry_at, read_header};
-use crate::rocketmq::format::layout::{self, FileRole, Layout};
-use crate::rocketmq::format::message::{self, Transaction};
-use crate::rocketmq::format::{consume_queue, index_file};
-use crate::rocketmq::options::Settings;
-use crate::rocketmq::startup::record::check_message::SCHEDULE_TOPIC;
-use crate::store::find::end_of_data;
-use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use storescope_model::facts;
+use storescope_model::replay::map::LaneKind;
+use storescope_model::replay::trace::StoreSnapshotPoint;
+use storescope_model::{Fact, Location};
 
 /// The two kinds of entry that a table can list.
 #[derive(Clone, Copy)]
@@ -263,7 +263,7 @@ fn empty_row(title: &str, number: i64, location: &Location) -> EntryRow {
 fn target_message_in_snapshot(
     message: &LocatedMessage<'_>,
     place: &Location,
-) -> crate::contents::rows::TargetMessage {
+) -> storescope_model::contents::rows::TargetMessage {
     let mut target = message.target.clone();
     target.place.image = place.image;
     target

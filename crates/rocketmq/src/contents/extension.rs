@@ -2,12 +2,12 @@
 //!
 //! This module only reads. Recovery of these files is part of the startup simulation.
 
-use crate::decode::Cursor;
-use crate::decode::num::pos_of;
-use crate::model::Location;
-use crate::rocketmq::format::layout;
-use crate::rocketmq::format::queue_ext;
-use crate::store::{ReadError, ReadWindow, Store};
+use crate::format::layout;
+use crate::format::queue_ext;
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::store::{ReadError, ReadWindow, Store};
+use storescope_model::Location;
 
 /// The size of the one read that fetches an entry's header.
 const HEADER_READ_BYTES: usize = 64;

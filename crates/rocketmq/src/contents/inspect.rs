@@ -1,26 +1,26 @@
 //! Decodes parts of a store for display, without recovering it: the fields of one record, or the
 //! records around a log offset.
 
-use crate::broker::{LogRecordSpan, RecordKind};
-use crate::decode::crc::rocketmq_crc32;
-use crate::decode::num::{long_of, pos_of, u32_bits, u64_of, usize_of};
-use crate::decode::{Cursor, CursorError, FieldTree, Fields, Value, java};
-use crate::model::Location;
-use crate::model::replay::map::MapFile;
-use crate::model::result::outcome::Outcome;
-use crate::rocketmq::format::auxiliary::{AuxiliaryStore, is_dledger_data};
-use crate::rocketmq::format::layout::{self, FileRole, Layout};
-use crate::rocketmq::format::message::{self, RecordParseError};
-use crate::rocketmq::format::{batch_queue, dledger, queue_ext, timer};
-use crate::rocketmq::format::{checkpoint, consume_queue, index_file};
-use crate::rocketmq::options::{self, Settings};
-use crate::rocketmq::startup::LOG_LANE;
-use crate::rocketmq::startup::record::check_message::{InvalidRecord, RecordCheckResult};
-use crate::rocketmq::startup::record::log_walker::LogWalker;
-use crate::rocketmq::startup::record::reject::RejectReason;
-use crate::rocketmq::startup::record::summary::integrity_options;
-use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use crate::format::auxiliary::{AuxiliaryStore, is_dledger_data};
+use crate::format::layout::{self, FileRole, Layout};
+use crate::format::message::{self, RecordParseError};
+use crate::format::{batch_queue, dledger, queue_ext, timer};
+use crate::format::{checkpoint, consume_queue, index_file};
+use crate::options::{self, Settings};
+use crate::startup::LOG_LANE;
+use crate::startup::record::check_message::{InvalidRecord, RecordCheckResult};
+use crate::startup::record::log_walker::LogWalker;
+use crate::startup::record::reject::RejectReason;
+use crate::startup::record::summary::integrity_options;
 use std::rc::Rc;
+use storescope_bytes::decode::crc::rocketmq_crc32;
+use storescope_bytes::decode::num::{long_of, pos_of, u32_bits, u64_of, usize_of};
+use storescope_bytes::decode::{Cursor, CursorError, FieldTree, Fields, Value, java};
+use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use storescope_model::Location;
+use storescope_model::broker::{LogRecordSpan, RecordKind};
+use storescope_model::replay::map::MapFile;
+use storescope_model::result::outcome::Outcome;
 
 /// The maximum number of bytes of one record that are decoded for display.
 const MAX_DECODED_BYTES: usize = 32 << 20;
@@ -504,7 +504,7 @@ fn classify_rejected(bytes: &[u8], claimed_size: u64, remaining: u64) -> Classif
 
 /// Returns the broker settings for reading a store, such as the slot count of its index files. If a
 /// setting is invalid, it returns the broker's defaults.
-pub fn settings_of(store: &Store, options: &crate::broker::RecoveryOptions) -> Settings {
+pub fn settings_of(store: &Store, options: &storescope_model::broker::RecoveryOptions) -> Settings {
     let layout = Layout::of(store);
     options::resolve_options(options, store, &layout)
         .map(|chosen| chosen.options)

@@ -2,11 +2,11 @@
 //! was there.
 
 use super::look_up::look_up;
-use crate::contents::rows::{KeyQuery, RecoveredLogState};
-use crate::model::replay::trace::StoreSnapshotPoint;
-use crate::rocketmq::options::Settings;
-use crate::store::{ReadError, Store};
+use crate::options::Settings;
 use std::ops::Range;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::contents::rows::{KeyQuery, RecoveredLogState};
+use storescope_model::replay::trace::StoreSnapshotPoint;
 
 /// The key index of a store before its recovery.
 #[derive(Clone, Copy)]

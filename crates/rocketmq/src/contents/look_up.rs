@@ -7,20 +7,20 @@
 use super::entries;
 use super::extension;
 use super::messages::{MessageLookup, MessageReader};
-use crate::contents::consumer_offsets::LogEnds;
-use crate::contents::rows::{
+use crate::format::{consume_queue, index_file};
+use crate::options::Settings;
+use crate::release::Release;
+use storescope_bytes::decode::num::{java_rem, long_of, pos_of, usize_of};
+use storescope_bytes::decode::{Cursor, java};
+use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use storescope_model::Location;
+use storescope_model::contents::consumer_offsets::LogEnds;
+use storescope_model::contents::rows::{
     EntryRow, Explanation, HashChainEntry, HashSlot, IndexFileSearch, KeyMatch, KeyQuery,
     KeyQueryResult, PullRequest, PullResponse, PulledEntry, RecoveredLogState, RowFate,
 };
-use crate::decode::num::{java_rem, long_of, pos_of, usize_of};
-use crate::decode::{Cursor, java};
-use crate::facts;
-use crate::model::Location;
-use crate::model::replay::trace::StoreSnapshotPoint;
-use crate::rocketmq::format::{consume_queue, index_file};
-use crate::rocketmq::options::Settings;
-use crate::rocketmq::release::Release;
-use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use storescope_model::facts;
+use storescope_model::replay::trace::StoreSnapshotPoint;
 
 /// The maximum number of results of a query (`maxMsgsNumBatch`).
 const MAX_QUERY_RESULTS: u32 = 64;
@@ -505,7 +505,7 @@ impl EntrySelector<'_> {
 struct QueueReader<'s> {
     store: &'s Store,
     name: &'s str,
-    files: Vec<crate::contents::rows::FileEntryRange>,
+    files: Vec<storescope_model::contents::rows::FileEntryRange>,
     snapshot: StoreSnapshotPoint,
 }
 
@@ -525,7 +525,7 @@ impl<'s> QueueReader<'s> {
     }
 
     fn entry_bytes(&self, number: i64) -> Result<Option<(Location, Vec<u8>)>, ReadError> {
-        let holds = |piece: &&crate::contents::rows::FileEntryRange| {
+        let holds = |piece: &&storescope_model::contents::rows::FileEntryRange| {
             let end = piece.first.saturating_add(long_of(piece.count));
             (piece.first..end).contains(&number)
         };

@@ -5,41 +5,37 @@
 //! Whether recovery keeps a message comes from the recovery outcome.
 
 use super::inspect;
-use crate::broker::{BrowseContext, RecoveryOptions};
-use crate::contents::filter::Filter;
-use crate::contents::rows::{
-    Explanation, LogScanProgress, Message, MessageDetails, MessageRow, PayloadPart,
-    RecoveredLogState, RowContent, ScanPosition, TargetMessage,
-};
-use crate::decode::crc::rocketmq_crc32;
-use crate::decode::field_names;
-use crate::decode::num::{java_int, java_rem, long_of, pos_of, u64_of, usize_of};
-use crate::decode::{Cursor, FieldTree, Value, java};
-use crate::facts;
-use crate::model::ids::dump_markers;
-use crate::model::versions::release::ActiveRules;
-use crate::model::{Fact, Location};
-use crate::rocketmq::format::message::{
-    self, Frame, Host, RecordHeaderAndBody, TopicAndProperties,
-};
-use crate::rocketmq::format::{body, dledger, layout};
-use crate::rocketmq::options::Settings;
-use crate::rocketmq::release::Release;
-use crate::rocketmq::rules;
-use crate::rocketmq::startup::record::check_message::{
-    RecordCheckOptions, RecordCheckResult, check_message,
-};
-use crate::rocketmq::startup::record::log_walker::LogWalker;
-use crate::rocketmq::startup::record::reject::RejectReason;
-use crate::rocketmq::startup::record::summary::integrity_options;
-use crate::store::find::{self, end_of_data};
-use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath, read_at_most};
+use crate::format::message::{self, Frame, Host, RecordHeaderAndBody, TopicAndProperties};
+use crate::format::{body, dledger, layout};
+use crate::options::Settings;
+use crate::release::Release;
+use crate::rules;
+use crate::startup::record::check_message::{RecordCheckOptions, RecordCheckResult, check_message};
+use crate::startup::record::log_walker::LogWalker;
+use crate::startup::record::reject::RejectReason;
+use crate::startup::record::summary::integrity_options;
 use serde_json::{Map, Value as Json, json};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::ops::ControlFlow;
 use std::rc::Rc;
+use storescope_bytes::decode::crc::rocketmq_crc32;
+use storescope_bytes::decode::field_names;
+use storescope_bytes::decode::num::{java_int, java_rem, long_of, pos_of, u64_of, usize_of};
+use storescope_bytes::decode::{Cursor, FieldTree, Value, java};
+use storescope_bytes::store::find::{self, end_of_data};
+use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, Store, StorePath, read_at_most};
+use storescope_model::broker::{BrowseContext, RecoveryOptions};
+use storescope_model::contents::filter::Filter;
+use storescope_model::contents::rows::{
+    Explanation, LogScanProgress, Message, MessageDetails, MessageRow, PayloadPart,
+    RecoveredLogState, RowContent, ScanPosition, TargetMessage,
+};
+use storescope_model::facts;
+use storescope_model::ids::dump_markers;
+use storescope_model::versions::release::ActiveRules;
+use storescope_model::{Fact, Location};
 
 /// The size of one read in a search of the entire log, and in reads by log offset.
 const READ_BLOCK_BYTES: usize = 256 << 10;

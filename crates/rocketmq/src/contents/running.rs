@@ -5,25 +5,25 @@
 //! Source: `DefaultMessageStore#getMessage`, `#getMessageStoreTimeStamp`,
 //! `ConsumeQueue#getIndexBuffer`, `CommitLog#getMessage`.
 
-use crate::broker::RecoveryResult;
-use crate::contents::consumer_offsets::LogEnds;
-use crate::decode::num::{java_rem, pos_of, usize_of};
-use crate::decode::{Cursor, num};
-use crate::model::result::outcome::{Outcome, StageName};
-use crate::rocketmq::format::consume_queue::{self, UNIT, Unit};
-use crate::rocketmq::format::layout::QueueKey;
-use crate::rocketmq::format::{dledger, message};
-use crate::rocketmq::records::{self, Record};
-use crate::rocketmq::release::Release;
-use crate::rocketmq::startup::common::mapped_file_queue::{MappedFile, MappedFileQueue};
-use crate::rocketmq::startup::last_store_time;
-use crate::rocketmq::startup::queues::consume_queues::{ConsumeQueue, ConsumeQueues};
-use crate::store::overlay::Overlay;
-use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
+use crate::format::consume_queue::{self, UNIT, Unit};
+use crate::format::layout::QueueKey;
+use crate::format::{dledger, message};
+use crate::records::{self, Record};
+use crate::release::Release;
+use crate::startup::common::mapped_file_queue::{MappedFile, MappedFileQueue};
+use crate::startup::last_store_time;
+use crate::startup::queues::consume_queues::{ConsumeQueue, ConsumeQueues};
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::rc::Rc;
+use storescope_bytes::decode::num::{java_rem, pos_of, usize_of};
+use storescope_bytes::decode::{Cursor, num};
+use storescope_bytes::store::overlay::Overlay;
+use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, StorePath};
+use storescope_model::broker::RecoveryResult;
+use storescope_model::contents::consumer_offsets::LogEnds;
+use storescope_model::result::outcome::{Outcome, StageName};
 
 /// The broker's in-memory state after startup.
 #[derive(Default)]

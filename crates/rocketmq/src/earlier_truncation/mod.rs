@@ -5,8 +5,8 @@ mod survivors;
 
 pub(super) use survivors::EarlierLogTruncation;
 
-use crate::model::Finding;
-use crate::store::{ReadError, Store};
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::Finding;
 
 /// Reports the latest truncation, from the records that it has left or else from the queues.
 pub(super) fn findings(store: &Store) -> Result<Vec<Finding>, ReadError> {

@@ -5,18 +5,18 @@
 //! truncate every queue.
 
 use super::survivors::{EarlierLogTruncation, for_each_intact_record};
-use crate::decode::Cursor;
-use crate::decode::num::{java_div, long_of, u64_of, usize_of};
-use crate::facts;
-use crate::model::{Fact, Finding, Location, Scope, Severity};
-use crate::rocketmq::analysis::losses::queue_files;
-use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
-use crate::rocketmq::format::layout::QueueKey;
-use crate::rocketmq::ids;
-use crate::rocketmq::records::{self, Record};
-use crate::rocketmq::startup::queues::unit_summary::SummarizedQueueFile;
-use crate::store::{ReadError, ReadWindow, Store, StorePath};
+use crate::analysis::losses::queue_files;
+use crate::format::consume_queue::{self, UNIT_U64, Unit};
+use crate::format::layout::QueueKey;
+use crate::ids;
+use crate::records::{self, Record};
+use crate::startup::queues::unit_summary::SummarizedQueueFile;
 use std::collections::{BTreeMap, VecDeque};
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::{java_div, long_of, u64_of, usize_of};
+use storescope_bytes::store::{ReadError, ReadWindow, Store, StorePath};
+use storescope_model::facts;
+use storescope_model::{Fact, Finding, Location, Scope, Severity};
 
 /// The shortest pause between two messages that can be a broker restart.
 const MIN_RESTART_MS: i64 = 2000;

@@ -13,16 +13,16 @@
 //! corrected clock also steps back. But it leaves neither invalid bytes nor a break in the queue
 //! offsets there, and its times repeat those of the records before it.
 
-use crate::facts;
-use crate::model::history::MAX_LISTED;
-use crate::model::{Fact, Finding, Location, Scope, Severity};
-use crate::rocketmq::analysis::losses::count_intact_user_messages;
-use crate::rocketmq::format::{message, topics};
-use crate::rocketmq::ids;
-use crate::rocketmq::records::{self, Record, RecordDetail, ScanItem};
-use crate::store::{ReadError, Store};
+use crate::analysis::losses::count_intact_user_messages;
+use crate::format::{message, topics};
+use crate::ids;
+use crate::records::{self, Record, RecordDetail, ScanItem};
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::facts;
+use storescope_model::history::MAX_LISTED;
+use storescope_model::{Fact, Finding, Location, Scope, Severity};
 
 /// A truncation whose traces are still in the last commit log file.
 pub(crate) struct EarlierLogTruncation {

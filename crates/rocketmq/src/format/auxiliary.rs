@@ -1,10 +1,10 @@
 //! Recognises the auxiliary stores that may exist next to the commit log, consume queues and index,
 //! by their paths.
 //!
-//! [`crate::rocketmq::open::auxiliary`] reports those whose recovery is not simulated.
+//! [`crate::open::auxiliary`] reports those whose recovery is not simulated.
 
 use super::dledger;
-use crate::store::StorePath;
+use storescope_bytes::store::StorePath;
 
 /// A kind of auxiliary store: data in the store directory other than the commit log, file-based
 /// queues and index.
@@ -23,7 +23,7 @@ pub enum AuxiliaryStore {
     Compaction,
     TieredStorage,
     /// Commit log files in a directory not named `commitlog`; see
-    /// [`crate::rocketmq::open::log_roots`].
+    /// [`crate::open::log_roots`].
     LogElsewhere,
 }
 

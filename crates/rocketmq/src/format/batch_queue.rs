@@ -16,7 +16,7 @@
 //! batchSize > 0. Source: `BatchConsumeQueue` (5.0), `CQ_STORE_UNIT_SIZE`.
 
 use super::field::{read_int, read_long, read_short, read_timestamp};
-use crate::decode::{Cursor, CursorError, Fields};
+use storescope_bytes::decode::{Cursor, CursorError, Fields};
 
 /// The size of an entry in bytes.
 pub const UNIT: usize = 46;

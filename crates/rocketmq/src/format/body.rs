@@ -8,9 +8,9 @@
 //! Source: `MessageSysFlag#getCompressionType`, `CompressionType#findByValue`.
 
 use super::message;
-use crate::decode::num::u64_of;
 use std::borrow::Cow;
 use std::io::Read;
+use storescope_bytes::decode::num::u64_of;
 
 /// The size limit for a decompressed body, so that a small malicious body cannot exhaust memory.
 const MAX_BODY_BYTES: usize = 64 << 20;

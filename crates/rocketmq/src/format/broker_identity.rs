@@ -6,7 +6,7 @@
 //!
 //! Source: `BrokerMetadata`, `TempBrokerMetadata`.
 
-use crate::decode::java;
+use storescope_bytes::decode::java;
 
 /// The cluster, broker name and broker id of a node in controller mode.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -13,7 +13,7 @@
 //! A shorter file is extended with zeros when the broker maps it. Source: `StoreCheckpoint`.
 
 use super::field::{read_long, read_timestamp};
-use crate::decode::{Cursor, CursorError, Fields};
+use storescope_bytes::decode::{Cursor, CursorError, Fields};
 
 /// The size of the checkpoint file: one page (`MappedFile.OS_PAGE_SIZE`).
 pub const FILE_SIZE: u64 = 4096;

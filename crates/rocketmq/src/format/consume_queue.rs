@@ -11,8 +11,8 @@
 //! pads the front of that file with `(0, 2147483647, 0)` entries. Source: `ConsumeQueue` (4.9),
 //! `CQ_STORE_UNIT_SIZE`.
 
-use crate::decode::{Cursor, CursorError, Fields, Value};
 use serde::{Deserialize, Serialize};
+use storescope_bytes::decode::{Cursor, CursorError, Fields, Value};
 
 /// The size of a consume queue entry in bytes.
 pub const UNIT: i32 = 20;

@@ -19,8 +19,8 @@
 //! Source: `DLedgerEntryCoder`, `DLedgerEntry` (0.3.3).
 
 use super::field::{read_hex, read_int, read_long};
-use crate::decode::num::usize_of;
-use crate::decode::{Cursor, CursorError, Fields};
+use storescope_bytes::decode::num::usize_of;
+use storescope_bytes::decode::{Cursor, CursorError, Fields};
 
 /// The size of an entry header in bytes.
 pub const HEADER: usize = 48;

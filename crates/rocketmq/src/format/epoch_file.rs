@@ -11,10 +11,10 @@
 //! the CRC matches. The broker handles a failure of (2) differently from the others; see
 //! [`EpochFileError`]. Source: `CheckpointFile`, `EpochEntrySerializer`.
 
-use crate::contents::epochs::Epochs;
-use crate::decode::crc::rocketmq_crc32;
-use crate::decode::java;
-use crate::decode::num::u64_of;
+use storescope_bytes::decode::crc::rocketmq_crc32;
+use storescope_bytes::decode::java;
+use storescope_bytes::decode::num::u64_of;
+use storescope_model::contents::epochs::Epochs;
 
 /// The reason why an epoch file cannot be read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

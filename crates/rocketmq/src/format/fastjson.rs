@@ -5,8 +5,8 @@
 //! accepted, but characters after the value are not. A number may be quoted or have a fraction, so
 //! numbers must be read with `long` or `int`.
 
-use crate::decode::java;
 use serde_json::{Map, Value};
+use storescope_bytes::decode::java;
 
 /// Parses a JSON object; blank text gives null. An error holds the byte offset at which the
 /// broker's parser fails.

@@ -1,7 +1,7 @@
 //! Reads one big-endian field and reports it to a [`Fields`] receiver under its name.
 
-use crate::decode::num::u32_bits;
-use crate::decode::{Cursor, CursorError, Fields, Value};
+use storescope_bytes::decode::num::u32_bits;
+use storescope_bytes::decode::{Cursor, CursorError, Fields, Value};
 
 /// Reads a Java `short`.
 #[inline(always)]

@@ -15,9 +15,9 @@
 //! broker's settings. Source: `IndexHeader`, `IndexFile` (4.9).
 
 use super::field::{read_int, read_long, read_timestamp};
-use crate::decode::num::pos_of;
-use crate::decode::{Cursor, CursorError, Fields, Value};
-use crate::store::{ReadAt, ReadError, StorePath};
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::decode::{Cursor, CursorError, Fields, Value};
+use storescope_bytes::store::{ReadAt, ReadError, StorePath};
 
 pub const HEADER: u64 = 40;
 pub const SLOT: u64 = 4;

@@ -2,8 +2,8 @@
 
 use super::index_file::{ENTRY, HEADER, IndexHeader, SLOT, read_header};
 use super::layout::{FileRole, Layout};
-use crate::decode::num::{pos_of, u64_of, usize_of};
-use crate::store::{ReadAt, Store};
+use storescope_bytes::decode::num::{pos_of, u64_of, usize_of};
+use storescope_bytes::store::{ReadAt, Store};
 
 /// Infers the slot and entry counts from the store's index files, by finding counts that put every
 /// entry in the slot of its hash. Returns `None` if a file has the default size, or if no counts

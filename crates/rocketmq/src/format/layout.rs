@@ -3,11 +3,11 @@
 
 use super::auxiliary::{AuxiliaryStore, is_dledger_data};
 use super::dledger;
-use crate::decode::num::{long_of, pos_of};
-use crate::decode::{Cursor, java};
-use crate::model::ids::file_roles;
-use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath, read_at_most};
 use std::collections::BTreeMap;
+use storescope_bytes::decode::num::{long_of, pos_of};
+use storescope_bytes::decode::{Cursor, java};
+use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, Store, StorePath, read_at_most};
+use storescope_model::ids::file_roles;
 
 /// The purpose of a file in the store, as determined by its path.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -33,12 +33,12 @@
 
 use super::field::{read_hex, read_int, read_long, read_short, read_timestamp};
 use super::topics::RETRY_PREFIX;
-use crate::decode::field_names;
-use crate::decode::num::long_of;
-use crate::decode::{Cursor, CursorError, Fields, Value, java, num};
-use crate::store::find::search;
-use crate::store::{ReadError, ReadWindow};
 use std::borrow::Cow;
+use storescope_bytes::decode::field_names;
+use storescope_bytes::decode::num::long_of;
+use storescope_bytes::decode::{Cursor, CursorError, Fields, Value, java, num};
+use storescope_bytes::store::find::search;
+use storescope_bytes::store::{ReadError, ReadWindow};
 
 /// The magic code of a version 1 message (`MessageDecoder.MESSAGE_MAGIC_CODE`).
 pub const MESSAGE_MAGIC: i32 = -626_843_481;

@@ -1,5 +1,5 @@
 //! Byte formats and directory layout of a RocketMQ store. These modules only decode; the broker's
-//! decisions are in [`crate::rocketmq::startup`].
+//! decisions are in [`crate::startup`].
 
 pub mod auxiliary;
 pub mod batch_queue;

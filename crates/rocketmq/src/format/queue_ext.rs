@@ -14,8 +14,8 @@
 //! Source: `ConsumeQueueExt` (4.9).
 
 use super::field::{read_long, read_short, read_timestamp};
-use crate::decode::num::{pos_of, usize_of};
-use crate::decode::{Cursor, CursorError, Fields, Value};
+use storescope_bytes::decode::num::{pos_of, usize_of};
+use storescope_bytes::decode::{Cursor, CursorError, Fields, Value};
 
 /// The size of an extension entry without its bitmap.
 pub const HEADER: usize = 20;

@@ -10,8 +10,8 @@
 //! Source: `RocksDBConsumeQueueTable`, `RocksDBConsumeQueueOffsetTable`.
 
 use super::layout::QueueKey;
-use crate::decode::Cursor;
-use crate::decode::num::usize_of;
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::usize_of;
 
 /// The column family of the queue entries.
 pub const UNITS: &str = "default";

@@ -25,7 +25,7 @@
 //! Source: `Slot`, `TimerWheel`, `TimerLog`, `TimerCheckpoint` (5.5.1).
 
 use super::field::{read_hex, read_int, read_long, read_timestamp};
-use crate::decode::{Cursor, CursorError, Fields};
+use storescope_bytes::decode::{Cursor, CursorError, Fields};
 
 pub const SLOT: u64 = 32;
 /// The size of the wheel file: one slot per second for twice seven days. The broker rejects any

@@ -19,12 +19,12 @@ mod wrappers;
 
 use super::ids;
 use super::startup::common::store_log::lines;
-use crate::model::Fact;
-use crate::server_log::RecoveryLogMarkers;
-use crate::server_log::catalog::Impact::{Launch, Ready, Routine};
-use crate::server_log::catalog::{KnownLine, KnownLines, LogCatalog};
-use crate::server_log::host::{self, HostIds};
-use crate::server_log::launch;
+use storescope_model::Fact;
+use storescope_model::server_log::RecoveryLogMarkers;
+use storescope_model::server_log::catalog::Impact::{Launch, Ready, Routine};
+use storescope_model::server_log::catalog::{KnownLine, KnownLines, LogCatalog};
+use storescope_model::server_log::host::{self, HostIds};
+use storescope_model::server_log::launch;
 
 /// The id of the lines about a commit log directory that does not exist yet.
 const NO_COMMITLOG_YET: &str = "no-commitlog-yet";

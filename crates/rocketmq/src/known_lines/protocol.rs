@@ -1,7 +1,7 @@
 //! The errors of RocketMQ's protocol, by their numbers in `ResponseCode.java` and their remarks.
 
-use crate::server_log::catalog::KnownLine;
-use crate::server_log::host::unrelated;
+use storescope_model::server_log::catalog::KnownLine;
+use storescope_model::server_log::host::unrelated;
 
 pub(super) fn lines() -> Vec<KnownLine> {
     let mut lines = rejected_requests();

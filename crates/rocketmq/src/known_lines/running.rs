@@ -2,11 +2,11 @@
 
 use super::protocol::numbered;
 use super::{CONF_FILES, RECOVERY_FILES};
-use crate::rocketmq::ids;
-use crate::rocketmq::startup::common::store_log::lines;
-use crate::server_log::catalog::Impact::{Degrades, Fails, Harmless, Harms, Waits};
-use crate::server_log::catalog::{KnownLine, LineContext, OTHER};
-use crate::server_log::host::unrelated;
+use crate::ids;
+use crate::startup::common::store_log::lines;
+use storescope_model::server_log::catalog::Impact::{Degrades, Fails, Harmless, Harms, Waits};
+use storescope_model::server_log::catalog::{KnownLine, LineContext, OTHER};
+use storescope_model::server_log::host::unrelated;
 
 /// `diskSpaceCleanForciblyRatio`. Above it the broker deletes files that have not expired, and a
 /// broker that has refused writes keeps refusing them.

@@ -1,14 +1,13 @@
 //! The lines about settings, the loading of files, and recovery.
 
 use super::{CONF_FILES, RECOVERY_FILES};
-use crate::model;
-use crate::model::ids::samples;
-use crate::rocketmq::startup::common::store_log::lines;
-use crate::rocketmq::{ids, rules};
-use crate::server_log::catalog::Impact::{Context, Degrades, Fails, Harmless, Harms};
-use crate::server_log::catalog::{KnownLine, LineContext};
-use crate::server_log::host::{host_error, note};
-use crate::server_log::launch::empty_restart;
+use crate::startup::common::store_log::lines;
+use crate::{ids, rules};
+use storescope_model::ids::samples;
+use storescope_model::server_log::catalog::Impact::{Context, Degrades, Fails, Harmless, Harms};
+use storescope_model::server_log::catalog::{KnownLine, LineContext};
+use storescope_model::server_log::host::{host_error, note};
+use storescope_model::server_log::launch::empty_restart;
 
 /// Returns the lines that look like a general error of the host, but have a more specific cause.
 pub(super) fn apparent_host_errors() -> Vec<KnownLine> {
@@ -22,7 +21,7 @@ pub(super) fn apparent_host_errors() -> Vec<KnownLine> {
             .when(|line| {
                 line.facts
                     .get("value")
-                    .and_then(model::Fact::as_text)
+                    .and_then(storescope_model::Fact::as_text)
                     .is_some_and(|path| path.ends_with("/config"))
             }),
         host_error("folder-for-file")
@@ -61,19 +60,19 @@ pub(super) fn lines() -> Vec<KnownLine> {
 fn setting_lines() -> Vec<KnownLine> {
     let setting = |id| Fails.text(id).cure("setting").needs(CONF_FILES);
     vec![
-        Fails.text("lock").id(model::ids::LOCK_HELD).cure("lock").needs(&["lock"])
+        Fails.text("lock").id(storescope_model::ids::LOCK_HELD).cure("lock").needs(&["lock"])
             .matching(&["Lock failed, MQ already started", "OverlappingFileLockException && rocketmq", "RocksDBException: * lock file && rocketmq"]),
-        setting(model::ids::SETTING_INVALID).id(ids::PORT_NONE).generic()
+        setting(storescope_model::ids::SETTING_INVALID).id(ids::PORT_NONE).generic()
             .existing_text("finding.port-none")
             .matching(&["port out of range:{port}"]),
         // Backslashes in a log are read as slashes.
-        setting(model::ids::SETTING_ESCAPE).generic().matching(&["Malformed /uxxxx encoding"]),
-        setting(model::ids::SETTING_INVALID).matching(&[
+        setting(storescope_model::ids::SETTING_ESCAPE).generic().matching(&["Malformed /uxxxx encoding"]),
+        setting(storescope_model::ids::SETTING_INVALID).matching(&[
             "The Name Server Address[{value}] illegal",
             "ThreadPoolExecutor.<init> && IllegalArgumentException && BrokerController.init",
             "queue type * is not supported && rocketmq",
         ]),
-        setting("dledger-peers").id(model::ids::SETTING_UNMET).cure("dledger-peers").matching(&[
+        setting("dledger-peers").id(storescope_model::ids::SETTING_UNMET).cure("dledger-peers").matching(&[
             "NullPointerException && DLedgerConfig.getSelfId",
             "NullPointerException && MessageStoreConfig.getdLegerSelfId",
             "Exception && dledger.MemberState.<init>",
@@ -83,15 +82,15 @@ fn setting_lines() -> Vec<KnownLine> {
             "name=UNKNOWN_MEMBER",
             "name=UNEXPECTED_MEMBER",
         ]),
-        setting("acl-file").id(model::ids::SETTING_UNMET).cure("acl-file")
+        setting("acl-file").id(storescope_model::ids::SETTING_UNMET).cure("acl-file")
             .matching(&["Exception && BrokerController.initialAcl(", "Exception && PlainPermission#.load("]),
-        setting(model::ids::SETTING_UNMET).matching(&[
+        setting(storescope_model::ids::SETTING_UNMET).matching(&[
             "Slave's brokerId must be > 0",
             "enableControllerMode and enableDLegerCommitLog cannot both be true",
             "Please set the ROCKETMQ_HOME variable",
             "The queue type of topic: * should be",
         ]),
-        setting(model::ids::SETTING_INVALID).rule(&rules::DELAY_LEVELS).matching(&[
+        setting(storescope_model::ids::SETTING_INVALID).rule(&rules::DELAY_LEVELS).matching(&[
             "parseDelayLevel exception",
             "parse message delay level failed",
             "ScheduleMessageService.parseDelayLevel(",
@@ -205,7 +204,10 @@ fn names_other_file_of_broker(line: &LineContext<'_>) -> bool {
         "timerlog",
         "timerwheel",
     ];
-    let path = line.facts.get("path").and_then(model::Fact::as_text);
+    let path = line
+        .facts
+        .get("path")
+        .and_then(storescope_model::Fact::as_text);
     let mut parts = path.unwrap_or_default().rsplit(['/', '\\']);
     let (name, folder) = (parts.next().unwrap_or_default(), parts.next());
     match folder {
@@ -275,7 +277,7 @@ fn load_lines() -> Vec<KnownLine> {
         ]),
         Harms
             .text("hole")
-            .id(model::ids::LOG_HOLE)
+            .id(storescope_model::ids::LOG_HOLE)
             .cure("recover")
             .simulated(&lines::HOLE)
             .and("/commitlog")

@@ -1,9 +1,9 @@
 //! The harmless lines, and those about clients and other nodes.
 
-use crate::rocketmq::startup::common::store_log::lines;
-use crate::server_log::catalog::Impact::{Context, Harmless, Name};
-use crate::server_log::catalog::{KnownLine, OTHER};
-use crate::server_log::host::{note, unrelated};
+use crate::startup::common::store_log::lines;
+use storescope_model::server_log::catalog::Impact::{Context, Harmless, Name};
+use storescope_model::server_log::catalog::{KnownLine, OTHER};
+use storescope_model::server_log::host::{note, unrelated};
 
 /// The id of the line with which a shutdown begins.
 const SHUTDOWN: &str = "shutdown";

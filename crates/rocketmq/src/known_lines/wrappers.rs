@@ -1,8 +1,8 @@
 //! The lines that say what failed, but not why. Their exception, or an earlier line, has the cause.
 
-use crate::rocketmq::startup::common::store_log::lines;
-use crate::server_log::catalog::Impact::{Exit, Symptom, Wrapper};
-use crate::server_log::catalog::{KnownLine, UNKNOWN};
+use crate::startup::common::store_log::lines;
+use storescope_model::server_log::catalog::Impact::{Exit, Symptom, Wrapper};
+use storescope_model::server_log::catalog::{KnownLine, UNKNOWN};
 
 /// The broker stops a service that it never started, so it has given up its startup.
 const SHUTDOWN_BEFORE_START: &str =

@@ -9,16 +9,16 @@
 //!
 //! Their byte formats are in `format`, and their display is in `inspect`.
 
-use crate::decode::Cursor;
-use crate::decode::num::{pos_of, u64_of};
-use crate::facts;
-use crate::model::{Finding, Location, Severity};
-use crate::rocketmq::format::auxiliary::{AuxiliaryStore, is_dledger_data};
-use crate::rocketmq::format::layout::{self, FileRole, Layout};
-use crate::rocketmq::format::{batch_queue, dledger, timer};
-use crate::rocketmq::ids;
-use crate::rocketmq::options::{DOUBLE_WRITE, Settings};
-use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use crate::format::auxiliary::{AuxiliaryStore, is_dledger_data};
+use crate::format::layout::{self, FileRole, Layout};
+use crate::format::{batch_queue, dledger, timer};
+use crate::ids;
+use crate::options::{DOUBLE_WRITE, Settings};
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::{pos_of, u64_of};
+use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use storescope_model::facts;
+use storescope_model::{Finding, Location, Severity};
 
 /// The files of one kind of auxiliary store, with their sizes.
 struct AuxiliaryFiles {

@@ -1,10 +1,10 @@
 //! Finds `broker.conf` among the input files, and parses it as the broker does (`Properties#load`).
 //! It supplies the settings that cannot be inferred from the store.
 
-use crate::broker::BrokerConf;
-use crate::decode::properties::has_malformed_unicode_escape;
-use crate::rocketmq::options::{FLUSH_TYPE, INVENTORY, ROOT_FOLDER, SYNC_FLUSH, file};
-use crate::store::{ReadAt, Store, StorePath};
+use crate::options::{FLUSH_TYPE, INVENTORY, ROOT_FOLDER, SYNC_FLUSH, file};
+use storescope_bytes::decode::properties::has_malformed_unicode_escape;
+use storescope_bytes::store::{ReadAt, Store, StorePath};
+use storescope_model::broker::BrokerConf;
 
 /// Every real `broker.conf` has at least one of these keys, which distinguishes it from other
 /// configuration files.

@@ -1,8 +1,8 @@
 //! Imports the offset files of broadcasting clients. They are kept in each client's home folder,
 //! and may be provided with the store.
 
-use crate::rocketmq::format::layout::CLIENT_OFFSETS;
-use crate::store::{Store, StorePath};
+use crate::format::layout::CLIENT_OFFSETS;
+use storescope_bytes::store::{Store, StorePath};
 
 /// Copies the client offset files, wherever they are in `input`, into `store`.
 pub fn import_client_offsets(input: &Store, store: &mut Store) {

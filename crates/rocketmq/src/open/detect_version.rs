@@ -6,16 +6,16 @@
 //! distinguish 4.9.3 from 4.9.1 and 4.9.2.
 
 use super::raw_message::{MessageFeatures, sample_newest_messages};
-use crate::decode::Cursor;
-use crate::model::Location;
-use crate::model::versions::release::VersionBound::{Since, Until};
-use crate::model::versions::release::{DetectedVersion, VersionBound, VersionHint};
-use crate::rocketmq::format::checkpoint::{self, Checkpoint, FIELD_LEN};
-use crate::rocketmq::format::message::MessageVersion;
-use crate::rocketmq::format::{index_file, layout};
-use crate::rocketmq::ids;
-use crate::rocketmq::release::SupportedRelease;
-use crate::store::{ReadError, Store, StorePath};
+use crate::format::checkpoint::{self, Checkpoint, FIELD_LEN};
+use crate::format::message::MessageVersion;
+use crate::format::{index_file, layout};
+use crate::ids;
+use crate::release::SupportedRelease;
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::Location;
+use storescope_model::versions::release::VersionBound::{Since, Until};
+use storescope_model::versions::release::{DetectedVersion, VersionBound, VersionHint};
 
 /// The position of `masterFlushedOffset` in the checkpoint file. `confirmPhyOffset` follows it.
 const MASTER_FLUSHED_OFFSET_AT: u64 = 24;

@@ -9,13 +9,13 @@
 //! | `config/*.json` | its name, or the name of its table |
 //! | `abort` | its name, because it has no content of its own |
 
-use crate::decode::num::{long_of, pos_of, u64_of, usize_of};
-use crate::decode::{Cursor, java};
-use crate::rocketmq::format::layout::{self, FileRole, Layout};
-use crate::rocketmq::format::{checkpoint, consume_queue, dledger, index_file, message};
-use crate::store::find::is_zeros;
-use crate::store::{ReadAt, ReadError, StorePath};
+use crate::format::layout::{self, FileRole, Layout};
+use crate::format::{checkpoint, consume_queue, dledger, index_file, message};
 use std::ops::Range;
+use storescope_bytes::decode::num::{long_of, pos_of, u64_of, usize_of};
+use storescope_bytes::decode::{Cursor, java};
+use storescope_bytes::store::find::is_zeros;
+use storescope_bytes::store::{ReadAt, ReadError, StorePath};
 
 /// What a file is, as far as the file itself shows.
 pub(super) enum FileKind {

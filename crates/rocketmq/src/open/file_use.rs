@@ -4,11 +4,11 @@
 //! Source: `MappedFile#init`, `MappedFileQueue#load`, `IndexService#load`, `ConfigManager#load` and
 //! `#persist`, `DefaultMessageStore#createTempFile`.
 
-use crate::broker::RequiredFileAccess;
-use crate::decode::java;
-use crate::rocketmq::format::auxiliary::AuxiliaryStore;
-use crate::rocketmq::format::layout::{self, FileRole};
-use crate::store::{Store, StorePath};
+use crate::format::auxiliary::AuxiliaryStore;
+use crate::format::layout::{self, FileRole};
+use storescope_bytes::decode::java;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::broker::RequiredFileAccess;
 
 /// The names of the files that the broker opens for writing at startup. Log, queue and index files
 /// are recognised by their numeric names instead.
@@ -47,7 +47,7 @@ const CONFIG_DATABASES: [&str; 5] = [
 const DLEDGER_ENTRIES: [&str; 4] = ["data", "index", "checkpoint", "currterm"];
 
 /// Returns the access that the broker needs to a file or folder
-/// ([`crate::broker::StoreDetector::required_permissions`]).
+/// ([`storescope_model::broker::StoreDetector::required_permissions`]).
 ///
 /// `index_must_load` is true for a version whose startup fails if an index file cannot be loaded.
 pub(crate) fn required_access(

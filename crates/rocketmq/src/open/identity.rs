@@ -2,11 +2,11 @@
 //! so only the layout can tell.
 
 use super::installation::ROOT_FOLDER;
-use crate::broker::RecoveryOptions;
-use crate::broker::identity::{DirectoryEvidence, NodeNames, SettingsEvidence};
-use crate::rocketmq::options::{BROKER_NAME, DLEDGER_ID};
-use crate::store::{Store, StorePath};
+use crate::options::{BROKER_NAME, DLEDGER_ID};
 use std::collections::BTreeMap;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::broker::identity::{DirectoryEvidence, NodeNames, SettingsEvidence};
 
 /// Returns the parts of a store that a directory holds, or `None` if it holds none.
 pub(crate) fn of_directory(directory: &Store) -> Option<DirectoryEvidence> {

@@ -4,15 +4,15 @@
 //! `DLedgerMmapFileStore`.
 
 use super::detect_version::detect_version;
-use crate::broker::{Logging, RecoveryOptions};
-use crate::decode::java::trim;
-use crate::rocketmq::format::layout;
-use crate::rocketmq::options::LOG_FOLDERS;
-pub(super) use crate::rocketmq::options::ROOT_FOLDER;
-use crate::rocketmq::release::Release;
-use crate::rocketmq::uses_dledger;
-use crate::store::Store;
-use crate::store::host::{DirectoryRole, HostDirectory};
+use crate::format::layout;
+use crate::options::LOG_FOLDERS;
+pub(super) use crate::options::ROOT_FOLDER;
+use crate::options::uses_dledger;
+use crate::release::Release;
+use storescope_bytes::decode::java::trim;
+use storescope_bytes::store::Store;
+use storescope_bytes::store::host::{DirectoryRole, HostDirectory};
+use storescope_model::broker::{Logging, RecoveryOptions};
 
 pub(super) const DLEDGER_FOLDER: &str = "storePathDLedgerCommitLog";
 const READ_ONLY_FOLDERS: &str = "readOnlyCommitLogStorePaths";
@@ -37,7 +37,7 @@ pub(crate) fn version_of_jar(name: &str) -> Option<String> {
     Release::parse(&version).is_ok().then_some(version)
 }
 
-/// Implements [`crate::broker::StoreDetector::directories_on_host`].
+/// Implements [`storescope_model::broker::StoreDetector::directories_on_host`].
 pub(crate) fn directories(
     options: &RecoveryOptions,
     home: &str,

@@ -10,20 +10,20 @@
 
 use super::installation::DLEDGER_FOLDER;
 use super::shared_log_folder;
-use crate::broker::RecoveryOptions;
-use crate::decode::Cursor;
-use crate::facts;
-use crate::model::{Fact, Finding, Location, Scope, Severity};
-use crate::rocketmq::format::auxiliary::AuxiliaryStore;
-use crate::rocketmq::format::dledger;
-use crate::rocketmq::format::layout;
-use crate::rocketmq::format::message;
-use crate::rocketmq::ids;
-use crate::rocketmq::options::DLEDGER_ID;
-use crate::store::host::{DirectoryRole, ListedHost};
-use crate::store::{ReadWindow, Store, StorePath};
+use crate::format::auxiliary::AuxiliaryStore;
+use crate::format::dledger;
+use crate::format::layout;
+use crate::format::message;
+use crate::ids;
+use crate::options::DLEDGER_ID;
 use std::collections::BTreeSet;
 use std::rc::Rc;
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::store::host::{DirectoryRole, ListedHost};
+use storescope_bytes::store::{ReadWindow, Store, StorePath};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::facts;
+use storescope_model::{Fact, Finding, Location, Scope, Severity};
 
 /// A folder that contains commit log files.
 struct CommitLogFolder {

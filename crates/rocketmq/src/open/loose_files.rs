@@ -6,19 +6,19 @@
 
 use super::file_kind::{FileKind, identify_file, offset_in_name};
 use super::raw_message::decode_message;
-use crate::decode::Cursor;
-use crate::decode::num::{long_of, pos_of, usize_of};
-use crate::facts;
-use crate::model::result::coverage::SOME_QUEUES;
-use crate::model::{Fact, Finding, Location, Severity};
-use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64};
-use crate::rocketmq::format::layout::{self, FileRole, Layout};
-use crate::rocketmq::format::message::{self, FRAME_LEN, MessageVersion};
-use crate::rocketmq::ids;
-use crate::store::find::end_of_data;
-use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use crate::format::consume_queue::{self, UNIT, UNIT_U64};
+use crate::format::layout::{self, FileRole, Layout};
+use crate::format::message::{self, FRAME_LEN, MessageVersion};
+use crate::ids;
 use std::collections::BTreeSet;
 use std::rc::Rc;
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::{long_of, pos_of, usize_of};
+use storescope_bytes::store::find::end_of_data;
+use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use storescope_model::facts;
+use storescope_model::result::coverage::SOME_QUEUES;
+use storescope_model::{Fact, Finding, Location, Severity};
 
 /// The maximum number of messages that are read to find the queue of one file.
 const MAX_MESSAGE_READS: usize = 1000;

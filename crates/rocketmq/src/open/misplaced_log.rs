@@ -1,12 +1,12 @@
 //! Finds the commit log on a broker's host if it is not where the settings say.
 
 use super::log_roots::{begins_with_a_record, log_file_names};
-use crate::decode::Cursor;
-use crate::rocketmq::format::consume_queue::{UNIT_U64, parse_queue_entry};
-use crate::rocketmq::format::layout;
-use crate::store::find::end_of_data;
-use crate::store::host::{DirectoryRole, MisplacedLog};
-use crate::store::{ReadAt, ReadError, Store, StorePath, read_at_most};
+use crate::format::consume_queue::{UNIT_U64, parse_queue_entry};
+use crate::format::layout;
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::store::find::end_of_data;
+use storescope_bytes::store::host::{DirectoryRole, MisplacedLog};
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath, read_at_most};
 
 /// The number of queue files that are compared with a log.
 const MAX_COMPARED_FILES: usize = 256;

@@ -7,12 +7,12 @@
 //! Source: `ConsumeQueue#multiDispatchLmqQueue`, `LmqConsumerOffsetManager` (4.9.3 to 5.5).
 
 use super::raw_message::sample_newest_messages;
-use crate::broker::RecoveryOptions;
-use crate::facts;
-use crate::model::{Finding, Location, Severity};
-use crate::rocketmq::format::{layout, topics};
-use crate::rocketmq::ids;
-use crate::store::{ReadError, Store, StorePath};
+use crate::format::{layout, topics};
+use crate::ids;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::facts;
+use storescope_model::{Finding, Location, Severity};
 
 const LIGHT_QUEUES: &str = "enableLmq";
 const SETTINGS: [&str; 2] = [LIGHT_QUEUES, "enableMultiDispatch"];

@@ -2,12 +2,12 @@
 //! its format.
 
 use super::raw_message::{MessageFeatures, read_message_features, sample_newest_messages};
-use crate::decode::num::pos_of;
-use crate::model::versions::newer_format::NewerFormat;
-use crate::model::{Location, Phase, Step, StepKind, Trace};
-use crate::rocketmq::format::message::{FRAME_LEN, MessageVersion};
-use crate::rocketmq::release::Release;
-use crate::store::{ReadError, ReadWindow, Store, StorePath};
+use crate::format::message::{FRAME_LEN, MessageVersion};
+use crate::release::Release;
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::store::{ReadError, ReadWindow, Store, StorePath};
+use storescope_model::versions::newer_format::NewerFormat;
+use storescope_model::{Location, Phase, Step, StepKind, Trace};
 
 /// The first release that reads IPv6 host addresses.
 const IPV6_SINCE: &str = "4.6";

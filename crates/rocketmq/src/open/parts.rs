@@ -2,15 +2,15 @@
 //!
 //! The callers decide which conclusions are unreliable without those parts.
 
-use crate::broker::RecoveryOptions;
-use crate::decode::num::{pos_of, usize_of};
-use crate::facts;
-use crate::model::{Finding, Scope, Severity};
-use crate::rocketmq::format::{layout, message};
-use crate::rocketmq::ids;
-use crate::rocketmq::options::{BROKER_NAME, CLUSTER_NAME};
-use crate::rocketmq::records::{self, ScanItem};
-use crate::store::{Store, StorePath};
+use crate::format::{layout, message};
+use crate::ids;
+use crate::options::{BROKER_NAME, CLUSTER_NAME};
+use crate::records::{self, ScanItem};
+use storescope_bytes::decode::num::{pos_of, usize_of};
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::facts;
+use storescope_model::{Finding, Scope, Severity};
 
 /// Returns the standard files and folders that the user left out of the input. The result is empty
 /// for a store with a `lock` file: every broker creates that file and never deletes it, so its

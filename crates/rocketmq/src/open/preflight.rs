@@ -5,15 +5,15 @@
 //! another program uses cannot be detected from the files.
 
 use super::shared_log_folder;
-use crate::broker::RecoveryOptions;
-use crate::decode::java;
-use crate::facts;
-use crate::model::{Fact, Finding, Location};
-use crate::rocketmq::format::layout;
-use crate::rocketmq::ids;
-use crate::rocketmq::options::{DOUBLE_WRITE, NAME_SERVERS, PORTS, Settings, file};
-use crate::rocketmq::release::Release;
-use crate::store::Store;
+use crate::format::layout;
+use crate::ids;
+use crate::options::{DOUBLE_WRITE, NAME_SERVERS, PORTS, Settings, file};
+use crate::release::Release;
+use storescope_bytes::decode::java;
+use storescope_bytes::store::Store;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::facts;
+use storescope_model::{Fact, Finding, Location};
 
 /// Returns the findings about the lock file, the settings and the ports.
 pub fn findings(store: &Store, options: &RecoveryOptions, release: &Release) -> Vec<Finding> {

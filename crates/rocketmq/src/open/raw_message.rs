@@ -1,13 +1,13 @@
 //! Decodes single messages before the store's settings are known, without the broker's checks.
 
-use crate::decode::Cursor;
-use crate::decode::num::{pos_of, u64_of, usize_of};
-use crate::model::Location;
-use crate::rocketmq::format::layout;
-use crate::rocketmq::format::message::{
+use crate::format::layout;
+use crate::format::message::{
     self, FRAME_LEN, MessageVersion, RecordHeaderAndBody, TopicAndProperties,
 };
-use crate::store::{ReadError, ReadWindow, Store};
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::{pos_of, u64_of, usize_of};
+use storescope_bytes::store::{ReadError, ReadWindow, Store};
+use storescope_model::Location;
 
 /// The number of messages that are sampled from the newest non-empty commit log file.
 const SAMPLED_MESSAGES: usize = 200;

@@ -1,13 +1,13 @@
 //! Reads from the settings and the files whether a node has other replicas.
 
-use crate::broker::RecoveryOptions;
-use crate::facts;
-use crate::model::ids::node_roles;
-use crate::model::result::basis::{Premise, PremiseState};
-use crate::model::result::effects::ReplicationRole;
-use crate::rocketmq::format::layout;
-use crate::rocketmq::options::{Settings, file};
-use crate::store::Store;
+use crate::format::layout;
+use crate::options::{Settings, file};
+use storescope_bytes::store::Store;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::facts;
+use storescope_model::ids::node_roles;
+use storescope_model::result::basis::{Premise, PremiseState};
+use storescope_model::result::effects::ReplicationRole;
 
 /// Returns the node's role in replication.
 pub(crate) fn replication_role(

@@ -5,16 +5,16 @@
 
 use super::installation::ROOT_FOLDER;
 use super::log_roots::{begins_with_a_record, log_file_names};
-use crate::broker::RecoveryOptions;
-use crate::facts;
-use crate::model::{Fact, Finding, Scope};
-use crate::rocketmq::format::layout;
-use crate::rocketmq::ids;
-use crate::rocketmq::options::LOG_FOLDERS;
-use crate::rocketmq::release::Release;
-use crate::rocketmq::uses_dledger;
-use crate::store::host::{DirectoryRole, ListedHost};
-use crate::store::{Store, StorePath};
+use crate::format::layout;
+use crate::ids;
+use crate::options::LOG_FOLDERS;
+use crate::options::uses_dledger;
+use crate::release::Release;
+use storescope_bytes::store::host::{DirectoryRole, ListedHost};
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::facts;
+use storescope_model::{Fact, Finding, Scope};
 
 /// The folders of a store that hold something else than its commit log.
 const OTHER_FOLDERS: [&str; 7] = [

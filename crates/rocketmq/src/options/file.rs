@@ -11,16 +11,16 @@ use super::{
     LOG_FOLDERS, NAME_SERVERS, PREFERRED_QUEUES, SERVER_SIDE_RESET, Settings, TIMER,
     TIMER_SKIPS_ERRORS,
 };
-use crate::broker::RecoveryOptions;
-use crate::decode::java;
-use crate::decode::properties::{BYTE_ORDER_MARK, has_malformed_unicode_escape};
-use crate::facts;
-use crate::model::{Fact, Facts, Finding, Scope, Severity};
-use crate::rocketmq::ids;
-use crate::rocketmq::release::Release;
-use crate::store::inventory::EntryKind;
+use crate::ids;
+use crate::release::Release;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
+use storescope_bytes::decode::java;
+use storescope_bytes::decode::properties::{BYTE_ORDER_MARK, has_malformed_unicode_escape};
+use storescope_bytes::store::inventory::EntryKind;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::facts;
+use storescope_model::{Fact, Facts, Finding, Scope, Severity};
 
 /// The two settings whose names were misspelled up to 4.5.1, each as its old and its new name.
 const RENAMED_SETTINGS: [(&str, &str); 2] = [

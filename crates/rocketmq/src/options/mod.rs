@@ -10,16 +10,16 @@ use super::format::layout::{self, EPOCHS, FileRole, IDENTITY, Layout};
 use super::format::{consume_queue, index_file, index_geometry};
 use super::release::{ConfirmOffset, SupportedRelease};
 use super::rules;
-pub use crate::broker::BadSetting;
-use crate::broker::RecoveryOptions;
-use crate::decode::{java, num};
-use crate::model::result::outcome::{OptionsUsed, SettingSource};
-use crate::model::versions::release::ActiveRules;
-use crate::model::{Fact, Finding};
-use crate::store::inventory::{Entry, EntryKind, Inventory};
-use crate::store::{Store, StorePath};
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
+use storescope_bytes::decode::{java, num};
+use storescope_bytes::store::inventory::{Entry, EntryKind, Inventory};
+use storescope_bytes::store::{Store, StorePath};
+pub use storescope_model::broker::BadSetting;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::result::outcome::{OptionsUsed, SettingSource};
+use storescope_model::versions::release::ActiveRules;
+use storescope_model::{Fact, Finding};
 
 /// Every setting of the broker, and every path that it writes.
 pub(crate) static INVENTORY: LazyLock<Inventory> =
@@ -784,6 +784,12 @@ pub fn index_size(slots: i32, entries: i32) -> Option<u64> {
         .ok()?
         .checked_mul(index_file::ENTRY)?;
     index_file::HEADER.checked_add(slots)?.checked_add(entries)
+}
+
+/// DLedger keeps its log in a directory of its own, and not in `storePathCommitLog`.
+pub fn uses_dledger(options: &RecoveryOptions) -> bool {
+    let setting = options.settings.get("enableDLegerCommitLog");
+    setting.is_some_and(|value| value.eq_ignore_ascii_case("true"))
 }
 
 #[cfg(test)]

@@ -9,24 +9,25 @@ use super::{
     DelayedOrHalfMessage, LAST_CHECK, NO_DUE_TIME, QueueReader, TRANSACTION_QUEUE,
     read_transaction_check_offsets,
 };
-use crate::broker::RecoveryResult;
-use crate::decode::num::u64_of;
-use crate::facts;
-use crate::model::result::plan::Repair;
-use crate::model::retention::Downtime;
-use crate::model::{Fact, Finding, Hazard, Scope, Severity, edit::Edit};
-use crate::rocketmq::analysis::retention::{hours_for_another_week, retention_ms};
-use crate::rocketmq::contents::running::{BrokerStateAfterStartup, RunningBroker};
-use crate::rocketmq::format::layout::{self, QueueKey};
-use crate::rocketmq::format::message::property_value;
-use crate::rocketmq::format::topics;
-use crate::rocketmq::ids;
-use crate::rocketmq::options::Settings;
-use crate::rocketmq::records::Record;
-use crate::rocketmq::release::Release;
-use crate::store::{ReadError, Store};
+use crate::analysis::retention::{hours_for_another_week, retention_ms};
+use crate::contents::running::{BrokerStateAfterStartup, RunningBroker};
+use crate::format::layout::{self, QueueKey};
+use crate::format::message::property_value;
+use crate::format::topics;
+use crate::ids;
+use crate::options::Settings;
+use crate::records::Record;
+use crate::release::Release;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
+use storescope_bytes::decode::num::u64_of;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::broker::RecoveryResult;
+use storescope_model::edit::Edit;
+use storescope_model::facts;
+use storescope_model::result::plan::Repair;
+use storescope_model::retention::Downtime;
+use storescope_model::{Fact, Finding, Hazard, Scope, Severity};
 
 pub(crate) const RETENTION_SETTING: &str = "fileReservedTime";
 

@@ -7,22 +7,22 @@ use super::{
     DelayedOrHalfMessage, LAST_CHECK, NO_DUE_TIME, QueueReader, TRANSACTION_QUEUE,
     read_transaction_check_offsets,
 };
-use crate::broker::RecoveryResult;
-use crate::facts;
-use crate::model::result::losses::{Loss, LossFate, LossKind};
-use crate::model::{Fact, Finding, Scope, Severity};
-use crate::rocketmq::analysis::losses::loss_of_record;
-use crate::rocketmq::contents::running::RunningBroker;
-use crate::rocketmq::format::layout::{self, QueueKey};
-use crate::rocketmq::format::message::property_value;
-use crate::rocketmq::format::topics;
-use crate::rocketmq::ids;
-use crate::rocketmq::records::{self, Record, RecordDetail, ScanItem};
-use crate::rocketmq::release::Release;
-use crate::rocketmq::startup::metadata::{config, config_in_rocksdb};
-use crate::store::{ReadError, Store};
+use crate::analysis::losses::loss_of_record;
+use crate::contents::running::RunningBroker;
+use crate::format::layout::{self, QueueKey};
+use crate::format::message::property_value;
+use crate::format::topics;
+use crate::ids;
+use crate::records::{self, Record, RecordDetail, ScanItem};
+use crate::release::Release;
+use crate::startup::metadata::{config, config_in_rocksdb};
 use foldhash::fast::FixedState;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::broker::RecoveryResult;
+use storescope_model::facts;
+use storescope_model::result::losses::{Loss, LossFate, LossKind};
+use storescope_model::{Fact, Finding, Scope, Severity};
 
 /// The check gives up a half message after `fileReservedTime`, which is at least an hour. It stores
 /// a younger one again in each round.

@@ -1,12 +1,12 @@
 //! Walks each delay level from its offset in `delayOffset.json`.
 
 use super::Rehearsal;
-use crate::facts;
-use crate::model::{Fact, Finding, Location, Scope, Severity};
-use crate::rocketmq::format::{layout, topics};
-use crate::rocketmq::ids;
-use crate::rocketmq::startup::metadata::config::read_delay_queue_offsets;
-use crate::store::ReadError;
+use crate::format::{layout, topics};
+use crate::ids;
+use crate::startup::metadata::config::read_delay_queue_offsets;
+use storescope_bytes::store::ReadError;
+use storescope_model::facts;
+use storescope_model::{Fact, Finding, Location, Scope, Severity};
 
 impl Rehearsal<'_> {
     /// Reports the first of the `obstacles` that a level has yet to pass. Each is a queue id, a

@@ -6,22 +6,22 @@
 use super::rules::Reader;
 use super::target::Target;
 use super::{Rehearsal, Stops};
-use crate::decode::num::pos_of;
-use crate::facts;
-use crate::model::edit::Edit;
-use crate::model::result::plan::Repair;
-use crate::model::{Fact, Finding, Scope, Severity};
-use crate::rocketmq::format::consume_queue::Unit;
-use crate::rocketmq::format::layout::{self, QueueKey};
-use crate::rocketmq::format::message::{decode_text, property_value};
-use crate::rocketmq::format::topics;
-use crate::rocketmq::ids;
-use crate::rocketmq::open::multi_dispatch;
-use crate::rocketmq::records::{self, Record, RecordDetail, ScanItem};
-use crate::rocketmq::startup::record::dispatch_request::DispatchProperties;
-use crate::store::ReadError;
+use crate::format::consume_queue::Unit;
+use crate::format::layout::{self, QueueKey};
+use crate::format::message::{decode_text, property_value};
+use crate::format::topics;
+use crate::ids;
+use crate::open::multi_dispatch;
+use crate::records::{self, Record, RecordDetail, ScanItem};
+use crate::startup::record::dispatch_request::DispatchProperties;
 use std::collections::BTreeMap;
 use std::ops::Range;
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::store::ReadError;
+use storescope_model::edit::Edit;
+use storescope_model::facts;
+use storescope_model::result::plan::Repair;
+use storescope_model::{Fact, Finding, Scope, Severity};
 
 /// A light message queue is the only queue of its name.
 const QUEUE_ID: i32 = 0;

@@ -30,14 +30,14 @@ use super::open::replication;
 use super::options::Settings;
 use super::options::file::resolve_effective_settings;
 use super::release::Release;
-use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::facts;
-use crate::model::result::effects::ReplicationRole;
-use crate::model::result::plan::Repair;
-use crate::model::{Fact, Finding, Outcome, Scope, Severity};
-use crate::store::{ReadError, Store};
 use rules::Reader;
 use std::collections::BTreeMap;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::broker::{RecoveryOptions, RecoveryResult};
+use storescope_model::facts;
+use storescope_model::result::effects::ReplicationRole;
+use storescope_model::result::plan::Repair;
+use storescope_model::{Fact, Finding, Outcome, Scope, Severity};
 use target::Target;
 
 /// A broker that has started, with what decides how its readers behave.

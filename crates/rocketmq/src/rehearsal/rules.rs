@@ -2,8 +2,8 @@
 //! method and release range. A reader skips or delivers any other target.
 
 use super::target::Target::{self, Empty, Hole, PastEnd, Undecodable, WithoutDestination};
-use crate::rocketmq::format::topics;
-use crate::rocketmq::release::Release;
+use crate::format::topics;
+use crate::release::Release;
 use Reader::{DelayLevel, Group, Timer, TransactionCheck};
 
 /// What follows the entries of a queue.

@@ -1,12 +1,12 @@
 //! Follows a pointer into the commit log, as `CommitLog#getMessage` does.
 
 use super::rules::Reader;
-use crate::decode::java;
-use crate::rocketmq::contents::running::RunningBroker;
-use crate::rocketmq::format::consume_queue::Unit;
-use crate::rocketmq::format::message;
-use crate::rocketmq::records::Record;
-use crate::store::ReadError;
+use crate::contents::running::RunningBroker;
+use crate::format::consume_queue::Unit;
+use crate::format::message;
+use crate::records::Record;
+use storescope_bytes::decode::java;
+use storescope_bytes::store::ReadError;
 
 /// What a queue entry or a timer log record leads to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

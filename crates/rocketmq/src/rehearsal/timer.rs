@@ -4,21 +4,21 @@
 use super::rules::Reader;
 use super::target::Target;
 use super::{Rehearsal, Stops};
-use crate::decode::calendar::DAY_MS;
-use crate::decode::java;
-use crate::facts;
-use crate::model::edit::Edit;
-use crate::model::result::plan::Repair;
-use crate::model::{Finding, Location, Scope, Severity};
-use crate::rocketmq::contents::running::TimerRead;
-use crate::rocketmq::format::consume_queue::Unit;
-use crate::rocketmq::format::topics;
-use crate::rocketmq::ids;
-use crate::rocketmq::options::file::key_in_release;
-use crate::rocketmq::options::{DEFAULT_MAX_MESSAGE_SIZE, TIMER_SKIPS_ERRORS};
-use crate::rocketmq::timer::{self, TIMER_QUEUE};
-use crate::store::ReadError;
+use crate::contents::running::TimerRead;
+use crate::format::consume_queue::Unit;
+use crate::format::topics;
+use crate::ids;
+use crate::options::file::key_in_release;
+use crate::options::{DEFAULT_MAX_MESSAGE_SIZE, TIMER_SKIPS_ERRORS};
+use crate::timer::{self, TIMER_QUEUE};
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::decode::calendar::DAY_MS;
+use storescope_bytes::decode::java;
+use storescope_bytes::store::ReadError;
+use storescope_model::edit::Edit;
+use storescope_model::facts;
+use storescope_model::result::plan::Repair;
+use storescope_model::{Finding, Location, Scope, Severity};
 
 /// The timer reads each message into a buffer that is this much larger than `maxMessageSize`
 /// (`TimerMessageStore#getMessageByCommitOffset`).

@@ -12,19 +12,19 @@ use super::filler::{self, Filler};
 use super::neighbours::{CommittedTransactions, LostMessagesWithoutLogOffset};
 use super::record::{self, QueueFields};
 use super::{create_padded_file, missing_file_offsets};
-use crate::decode::num::{long_len, long_of, pos_of, usize_of};
-use crate::model::Location;
-use crate::model::edit::{self, Edit};
-use crate::model::result::losses::{Loss, LossEvidence};
-use crate::model::result::plan::Repair;
-use crate::rocketmq::analysis::losses;
-use crate::rocketmq::format::message::{self, BLANK_MAGIC, MessageVersion};
-use crate::rocketmq::format::{layout, topics};
-use crate::rocketmq::ids;
-use crate::rocketmq::records::{self, Record, RecordDetail, ScanItem};
-use crate::store::{ReadError, ReadWindow, Store, StorePath, read_at_most, read_range};
+use crate::analysis::losses;
+use crate::format::message::{self, BLANK_MAGIC, MessageVersion};
+use crate::format::{layout, topics};
+use crate::ids;
+use crate::records::{self, Record, RecordDetail, ScanItem};
 use std::collections::BTreeMap;
 use std::ops::Range;
+use storescope_bytes::decode::num::{long_len, long_of, pos_of, usize_of};
+use storescope_bytes::store::{ReadError, ReadWindow, Store, StorePath, read_at_most, read_range};
+use storescope_model::Location;
+use storescope_model::edit::{self, Edit};
+use storescope_model::result::losses::{Loss, LossEvidence};
+use storescope_model::result::plan::Repair;
 
 /// A damaged range within one file that would stop the scan. `from` and `to` are log offsets.
 #[derive(Clone, Debug, PartialEq, Eq)]

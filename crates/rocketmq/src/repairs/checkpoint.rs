@@ -3,14 +3,14 @@
 //! Only the two fields about the queues change. The time of the commit log stays, because it shows
 //! whether the log has lost its end.
 
-use crate::decode::num::u64_of;
-use crate::model::Scope;
-use crate::model::edit::Edit;
-use crate::model::result::plan::Repair;
-use crate::rocketmq::format::checkpoint::{FIELD_LEN, FIELDS_WITH_LOGICS_OFFSET};
-use crate::rocketmq::format::layout;
-use crate::rocketmq::ids;
-use crate::store::{ReadError, Store};
+use crate::format::checkpoint::{FIELD_LEN, FIELDS_WITH_LOGICS_OFFSET};
+use crate::format::layout;
+use crate::ids;
+use storescope_bytes::decode::num::u64_of;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::Scope;
+use storescope_model::edit::Edit;
+use storescope_model::result::plan::Repair;
 
 /// Returns the repair after which recovery scans the message with this log offset and store time.
 /// It is `None` if the checkpoint is absent, torn or early enough.

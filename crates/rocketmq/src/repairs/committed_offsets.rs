@@ -1,17 +1,17 @@
 //! Lowers the committed offsets that point past the end of their queue. A group would otherwise
 //! skip every message that is stored before it reconnects.
 
-use crate::model::edit::Edit;
-use crate::model::result::plan::Repair;
-use crate::model::{Fact, Finding};
-use crate::rocketmq::consumer_offsets::tables::parse_committed_offsets;
-use crate::rocketmq::format::{fastjson, layout};
-use crate::rocketmq::ids;
-use crate::rocketmq::release::SupportedRelease;
-use crate::rocketmq::startup::metadata::config;
-use crate::rocketmq::startup::metadata::config_in_rocksdb::has_metadata_database;
-use crate::store::{ReadError, Store};
+use crate::consumer_offsets::tables::parse_committed_offsets;
+use crate::format::{fastjson, layout};
+use crate::ids;
+use crate::release::SupportedRelease;
+use crate::startup::metadata::config;
+use crate::startup::metadata::config_in_rocksdb::has_metadata_database;
 use std::ops::Range;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::edit::Edit;
+use storescope_model::result::plan::Repair;
+use storescope_model::{Fact, Finding};
 
 /// A committed offset that is past the end of its queue.
 struct Excess<'f> {

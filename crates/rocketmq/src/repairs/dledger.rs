@@ -4,16 +4,16 @@
 //! entry only to restore its original bytes.
 
 use super::record::with_corrected_body;
-use crate::model::Scope;
-use crate::model::edit::Edit;
-use crate::model::result::losses::Loss;
-use crate::model::result::outcome::StartupEnd;
-use crate::model::result::plan::Repair;
-use crate::rocketmq::format::{dledger, layout};
-use crate::rocketmq::ids;
-use crate::rocketmq::records::{self, RecordDetail, ScanItem};
-use crate::rocketmq::rules;
-use crate::store::{ReadError, Store, StorePath};
+use crate::format::{dledger, layout};
+use crate::ids;
+use crate::records::{self, RecordDetail, ScanItem};
+use crate::rules;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::Scope;
+use storescope_model::edit::Edit;
+use storescope_model::result::losses::Loss;
+use storescope_model::result::outcome::StartupEnd;
+use storescope_model::result::plan::Repair;
 
 /// Returns the repair for a startup that DLedger itself stops, if one is known.
 pub fn required_repair(folder: &StorePath, end: &StartupEnd) -> Option<Repair> {

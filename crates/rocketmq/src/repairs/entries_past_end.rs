@@ -5,18 +5,18 @@
 //! end that the log has by then. Such an entry leads into the middle of a new message, and spoils
 //! each pull that includes it.
 
-use crate::decode::num::pos_of;
-use crate::facts;
-use crate::model::edit::Edit;
-use crate::model::result::plan::Repair;
-use crate::model::{Fact, Finding, Location, Scope, Severity};
-use crate::rocketmq::contents::running::RunningBroker;
-use crate::rocketmq::format::consume_queue::{UNIT_U64, Unit};
-use crate::rocketmq::format::layout::{FileRole, Layout, QueueKey};
-use crate::rocketmq::ids;
-use crate::rocketmq::records::MIN_RECORD_SIZE;
-use crate::rocketmq::startup::queues::consume_queues::QueueEntryReader;
-use crate::store::{ReadAt, ReadError, Store, StorePath};
+use crate::contents::running::RunningBroker;
+use crate::format::consume_queue::{UNIT_U64, Unit};
+use crate::format::layout::{FileRole, Layout, QueueKey};
+use crate::ids;
+use crate::records::MIN_RECORD_SIZE;
+use crate::startup::queues::consume_queues::QueueEntryReader;
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_model::edit::Edit;
+use storescope_model::facts;
+use storescope_model::result::plan::Repair;
+use storescope_model::{Fact, Finding, Location, Scope, Severity};
 
 /// A power failure can lose some pages of a queue and keep later ones. The search for entries ends
 /// after this many bytes without one, because a browser would have to read all the file's zeros.

@@ -15,12 +15,12 @@
 //! Space that belongs to no known message gets a rolled-back record, which is not dispatched.
 
 use super::record::{self, PROPERTY_CRC_LEN};
-use crate::decode::crc::rocketmq_crc32;
-use crate::decode::num::{java_int, long_len, pos_of, usize_of};
-use crate::model::result::losses::Loss;
-use crate::rocketmq::format::message::{FILLER_FLAG, MESSAGE_MAGIC, MESSAGE_MAGIC_V2};
-use crate::rocketmq::format::topics;
-use crate::rocketmq::records::MIN_RECORD_SIZE;
+use crate::format::message::{FILLER_FLAG, MESSAGE_MAGIC, MESSAGE_MAGIC_V2};
+use crate::format::topics;
+use crate::records::MIN_RECORD_SIZE;
+use storescope_bytes::decode::crc::rocketmq_crc32;
+use storescope_bytes::decode::num::{java_int, long_len, pos_of, usize_of};
+use storescope_model::result::losses::Loss;
 
 /// The `sysFlag` of a rolled-back transaction (`MessageSysFlag.TRANSACTION_ROLLBACK_TYPE`).
 const ROLLED_BACK: i32 = 3 << 2;
@@ -177,7 +177,7 @@ impl Filler<'_> {
         properties
     }
 
-    /// Encodes the fields before the body. The table in [`crate::rocketmq::format::message`] has
+    /// Encodes the fields before the body. The table in [`crate::format::message`] has
     /// the layout.
     fn encode_header(&self, magic: i32, message: Option<&Loss>, body: &[u8]) -> Vec<u8> {
         let queue_id = message.map_or(0, |message| message.slot.queue_number());
@@ -253,7 +253,7 @@ fn transaction_op_record_body(decided: &[i64], len: usize) -> Vec<u8> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::result::losses::Slot;
+    use storescope_model::result::losses::Slot;
 
     #[test]
     fn a_filler_in_a_queue_has_a_body_at_every_size() {

@@ -2,17 +2,17 @@
 //! They would otherwise restart at offset 0.
 
 use super::create_padded_file;
-use crate::decode::num::{java_rem, long_of, pos_of, usize_of};
-use crate::model::result::plan::Repair;
-use crate::rocketmq::format::consume_queue::{UNIT, UNIT_U64, Unit};
-use crate::rocketmq::format::layout::{self, QueueKey};
-use crate::rocketmq::ids;
-use crate::rocketmq::offset_resets::find_queues_without_files;
-use crate::rocketmq::options::Settings;
-use crate::rocketmq::records::{self, RecordDetail, ScanItem};
-use crate::rocketmq::release::Release;
-use crate::store::{ReadError, Store};
+use crate::format::consume_queue::{UNIT, UNIT_U64, Unit};
+use crate::format::layout::{self, QueueKey};
+use crate::ids;
+use crate::offset_resets::find_queues_without_files;
+use crate::options::Settings;
+use crate::records::{self, RecordDetail, ScanItem};
+use crate::release::Release;
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::decode::num::{java_rem, long_of, pos_of, usize_of};
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::result::plan::Repair;
 
 /// The maximum total size of the recreated entries in a plan. It allows one full queue file of the
 /// default size.

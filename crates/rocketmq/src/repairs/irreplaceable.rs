@@ -2,19 +2,19 @@
 
 use super::idle_queues::queues_absent_from_log;
 use super::kept_queues::deletes_rocksdb_queues;
-use crate::broker::Expendable;
-use crate::decode::java;
-use crate::decode::num::long_of;
-use crate::facts;
-use crate::model::result::plan::Repair;
-use crate::model::{Fact, Finding, Location, Severity};
-use crate::rocketmq::analysis::losses::file_names::start_offset_from_messages;
-use crate::rocketmq::format::auxiliary::{AuxiliaryStore, is_dledger_data};
-use crate::rocketmq::format::layout::{self, FileRole};
-use crate::rocketmq::ids;
-use crate::rocketmq::records::{self, ScanItem};
-use crate::rocketmq::startup::rocksdb_store::rocksdb_queues::{has_intact_tables, idle_queue_ends};
-use crate::store::{ReadAt, ReadError, Store, StorePath};
+use crate::analysis::losses::file_names::start_offset_from_messages;
+use crate::format::auxiliary::{AuxiliaryStore, is_dledger_data};
+use crate::format::layout::{self, FileRole};
+use crate::ids;
+use crate::records::{self, ScanItem};
+use crate::startup::rocksdb_store::rocksdb_queues::{has_intact_tables, idle_queue_ends};
+use storescope_bytes::decode::java;
+use storescope_bytes::decode::num::long_of;
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_model::broker::Expendable;
+use storescope_model::facts;
+use storescope_model::result::plan::Repair;
+use storescope_model::{Fact, Finding, Location, Severity};
 
 /// Only the broker's own files, in the places where it reads them, are expendable. Intact messages
 /// are so only if the master sends them again.

@@ -1,19 +1,19 @@
 //! Limits the deletion of `consumequeue/` to what the broker rebuilds from the commit log.
 
 use super::idle_queues::queues_absent_from_log;
-use crate::decode::java;
-use crate::decode::num::pos_of;
-use crate::model::edit::Edit;
-use crate::model::result::plan::Repair;
-use crate::rocketmq::analysis::idle_queues::find_idle_queues;
-use crate::rocketmq::format::auxiliary::AuxiliaryStore;
-use crate::rocketmq::format::consume_queue::UNIT;
-use crate::rocketmq::format::layout::{self, FileRole, Layout, QueueKey};
-use crate::rocketmq::ids;
-use crate::rocketmq::open::multi_dispatch;
-use crate::rocketmq::options::Settings;
-use crate::store::{ReadError, Store, StorePath};
+use crate::analysis::idle_queues::find_idle_queues;
+use crate::format::auxiliary::AuxiliaryStore;
+use crate::format::consume_queue::UNIT;
+use crate::format::layout::{self, FileRole, Layout, QueueKey};
+use crate::ids;
+use crate::open::multi_dispatch;
+use crate::options::Settings;
 use std::collections::BTreeSet;
+use storescope_bytes::decode::java;
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::edit::Edit;
+use storescope_model::result::plan::Repair;
 
 /// Replaces the deletion of `consumequeue/` in `repair` with deletions that leave out whatever the
 /// log cannot rebuild. `store` must have all log files, because a queue whose messages are in an

@@ -36,15 +36,15 @@ use super::open::replication;
 use super::options::Settings;
 use super::records;
 use super::release::Release;
-use crate::broker::RecoveryOptions;
-use crate::model::Scope;
-use crate::model::edit::{Edit, HexBytes};
-use crate::model::result::effects::ReplicationRole;
-use crate::model::result::losses::Loss;
-use crate::model::result::plan::Repair;
-use crate::rocketmq::ids;
-use crate::store::{ReadError, Store, StorePath};
+use crate::ids;
 use std::collections::BTreeSet;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::Scope;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::edit::{Edit, HexBytes};
+use storescope_model::result::effects::ReplicationRole;
+use storescope_model::result::losses::Loss;
+use storescope_model::result::plan::Repair;
 
 /// Returns the changes that may shorten startup. Recovery scans much less of the log after a clean
 /// shutdown than after a crash.

@@ -1,13 +1,13 @@
 //! Uses the intact records around a damaged range to work out which lost messages and transaction
 //! decisions its filler records must replace.
 
-use crate::model::result::losses::Loss;
-use crate::rocketmq::analysis::losses::identity::MessageForm;
-use crate::rocketmq::format::message::{self, Transaction};
-use crate::rocketmq::format::topics;
-use crate::rocketmq::records::Record;
+use crate::analysis::losses::identity::MessageForm;
+use crate::format::message::{self, Transaction};
+use crate::format::topics;
+use crate::records::Record;
 use std::collections::BTreeMap;
 use std::ops::Range;
+use storescope_model::result::losses::Loss;
 
 /// Destroyed messages that are known only from a gap in their queue, with the part of the log in
 /// which each must have been.
@@ -139,9 +139,9 @@ impl CommittedTransactions {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::Location;
-    use crate::rocketmq::records::StoredHeaderFields;
-    use crate::store::StorePath;
+    use crate::records::StoredHeaderFields;
+    use storescope_bytes::store::StorePath;
+    use storescope_model::Location;
 
     #[test]
     fn a_commit_decides_the_newest_half_message_with_its_id_and_content() {

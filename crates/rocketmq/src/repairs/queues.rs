@@ -11,23 +11,23 @@
 //! already dispatched (`ConsumeQueue#putMessagePositionInfo`).
 
 use super::{create_padded_file, setting_edit};
-use crate::broker::RecoveryOptions;
-use crate::decode::num::pos_of;
-use crate::model::edit::{self, Edit};
-use crate::model::result::losses::{Loss, LossEvidence};
-use crate::model::result::plan::Repair;
-use crate::model::versions::release::ActiveRules;
-use crate::rocketmq::analysis;
-use crate::rocketmq::analysis::losses::generations::find_restarts;
-use crate::rocketmq::format::consume_queue::{UNIT_U64, Unit};
-use crate::rocketmq::format::layout::{self, FileRole, Layout};
-use crate::rocketmq::ids;
-use crate::rocketmq::open::parts::has_batch_queues;
-use crate::rocketmq::options::{EXTENSION, Settings};
-use crate::rocketmq::records;
-use crate::rocketmq::release::Release;
-use crate::rocketmq::rules;
-use crate::store::{ReadAt, ReadError, Store, StorePath, find, read_range};
+use crate::analysis;
+use crate::analysis::losses::generations::find_restarts;
+use crate::format::consume_queue::{UNIT_U64, Unit};
+use crate::format::layout::{self, FileRole, Layout};
+use crate::ids;
+use crate::open::parts::has_batch_queues;
+use crate::options::{EXTENSION, Settings};
+use crate::records;
+use crate::release::Release;
+use crate::rules;
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath, find, read_range};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::edit::{self, Edit};
+use storescope_model::result::losses::{Loss, LossEvidence};
+use storescope_model::result::plan::Repair;
+use storescope_model::versions::release::ActiveRules;
 
 /// The maximum total size of the rebuilt queue files that a repair plan may embed. With embedded
 /// files, the operator need not change `commitLogRecoverMaxNum`.

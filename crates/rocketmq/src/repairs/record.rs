@@ -3,17 +3,15 @@
 //! reconstructed correctly, so the body must be intact, or have one flipped bit that the checksum
 //! locates.
 
-use crate::decode::Cursor;
-use crate::decode::crc::{flipped_bit_in_rocketmq_body, rocketmq_crc32};
-use crate::decode::num::{long_len, pos_of, usize_of};
-use crate::model::result::losses::Loss;
-use crate::rocketmq::format::message::{self, MESSAGE_MAGIC, MESSAGE_MAGIC_V2, is_port, is_topic};
-use crate::rocketmq::records::{Record, checksums_nearly_match};
-use crate::rocketmq::startup::record::check_message::{
-    RecordCheckOptions, RecordCheckResult, check_message,
-};
-use crate::rocketmq::startup::record::reject::RejectReason;
-use crate::rocketmq::startup::record::summary::integrity_options;
+use crate::format::message::{self, MESSAGE_MAGIC, MESSAGE_MAGIC_V2, is_port, is_topic};
+use crate::records::{Record, checksums_nearly_match};
+use crate::startup::record::check_message::{RecordCheckOptions, RecordCheckResult, check_message};
+use crate::startup::record::reject::RejectReason;
+use crate::startup::record::summary::integrity_options;
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::crc::{flipped_bit_in_rocketmq_body, rocketmq_crc32};
+use storescope_bytes::decode::num::{long_len, pos_of, usize_of};
+use storescope_model::result::losses::Loss;
 
 /// Returns true if an otherwise intact record is rejected: by recovery for a corrupt checksum or
 /// numeric property, or by clients for an invalid port. A record without bytes comes from a

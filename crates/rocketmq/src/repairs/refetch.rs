@@ -1,13 +1,13 @@
 //! Makes a slave fetch a damaged range again. A slave asks its master only for what follows the end
 //! of its own log.
 
-use crate::decode::num::pos_of;
-use crate::model::edit::Edit;
-use crate::model::result::losses::Loss;
-use crate::model::result::plan::Repair;
-use crate::rocketmq::ids;
-use crate::rocketmq::records;
-use crate::store::Store;
+use crate::ids;
+use crate::records;
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::store::Store;
+use storescope_model::edit::Edit;
+use storescope_model::result::losses::Loss;
+use storescope_model::result::plan::Repair;
 
 /// Returns the repair that truncates the log at the first damaged message. Startup then truncates
 /// the queues to match.

@@ -4,27 +4,27 @@
 use super::{bridge, dledger, record, setting_edit};
 use std::collections::BTreeMap;
 
-use crate::decode::java;
-use crate::decode::num::pos_of;
-use crate::model::edit::Edit;
-use crate::model::result::outcome::StartupEnd;
-use crate::model::result::plan::Repair;
-use crate::model::{Fact, Location, Outcome};
-use crate::rocketmq::analysis::losses::file_names;
-use crate::rocketmq::format::auxiliary::AuxiliaryStore;
-use crate::rocketmq::format::consume_queue::UNIT;
-use crate::rocketmq::format::layout::{self, FileRole, Layout};
-use crate::rocketmq::records::{self, RecordDetail, ScanItem};
+use crate::analysis::losses::file_names;
+use crate::format::auxiliary::AuxiliaryStore;
+use crate::format::consume_queue::UNIT;
+use crate::format::layout::{self, FileRole, Layout};
+use crate::records::{self, RecordDetail, ScanItem};
+use storescope_bytes::decode::java;
+use storescope_bytes::decode::num::pos_of;
+use storescope_model::edit::Edit;
+use storescope_model::result::outcome::StartupEnd;
+use storescope_model::result::plan::Repair;
+use storescope_model::{Fact, Location, Outcome};
 
-use crate::rocketmq::ids;
-use crate::rocketmq::options::{self, Settings};
-use crate::rocketmq::rules;
-use crate::rocketmq::startup::FILES_IGNORED;
-use crate::rocketmq::startup::metadata::config;
-use crate::store::{ReadAt, ReadError, Store, StorePath};
+use crate::ids;
+use crate::options::{self, Settings};
+use crate::rules;
+use crate::startup::FILES_IGNORED;
+use crate::startup::metadata::config;
 use std::iter::once;
 use std::mem::discriminant;
 use std::rc::Rc;
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
 
 /// Returns the next required repair, or `None` if none is needed or none is known to help.
 pub fn required_repair(

@@ -2,13 +2,13 @@
 
 use super::kept_queues::deletes_rocksdb_queues;
 use super::setting_edit;
-use crate::broker::RecoveryOptions;
-use crate::model::edit::Edit;
-use crate::model::result::plan::Repair;
-use crate::rocketmq::options::ROCKSDB_STORE_TYPE;
-use crate::rocketmq::options::file::key_in_release;
-use crate::rocketmq::release::Release;
-use crate::store::Store;
+use crate::options::ROCKSDB_STORE_TYPE;
+use crate::options::file::key_in_release;
+use crate::release::Release;
+use storescope_bytes::store::Store;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::edit::Edit;
+use storescope_model::result::plan::Repair;
 
 const STORE_TYPE: &str = "storeType";
 

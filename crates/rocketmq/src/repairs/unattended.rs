@@ -1,9 +1,9 @@
 //! Tells which repairs change only what the broker derives from its commit log.
 
-use crate::model::edit::Edit;
-use crate::model::result::plan::Repair;
-use crate::rocketmq::ids;
-use crate::store::StorePath;
+use crate::ids;
+use storescope_bytes::store::StorePath;
+use storescope_model::edit::Edit;
+use storescope_model::result::plan::Repair;
 
 /// The derived files and folders. `abort` only chooses how they are rebuilt.
 const DERIVED: [&str; 11] = [

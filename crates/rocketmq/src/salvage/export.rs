@@ -4,34 +4,34 @@
 use super::group_identity;
 use super::progress::ProgressMeter;
 use super::staged::{StagedMessageStatus, StagedMessages};
-use crate::broker::salvage::{ExportSelection, ExportSummary};
-use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::contents::filter::Filter;
-use crate::contents::rows::{Message, MessageRow, RecoveredLogState, RowContent};
-use crate::decode::Cursor;
-use crate::decode::num::u64_of;
-use crate::model::Progress;
-use crate::model::result::losses::{Loss, LossFate};
-use crate::rocketmq::advisor::{LowestCommittedOffsets, simulated_release, visit_annotated_losses};
-use crate::rocketmq::analysis::losses::identity::MessageForm;
-use crate::rocketmq::consumer_offsets::tables::ConfigTables;
-use crate::rocketmq::contents::inspect::settings_of;
-use crate::rocketmq::contents::key_index::KeyIndex;
-use crate::rocketmq::earlier_truncation::EarlierLogTruncation;
-use crate::rocketmq::format::message::{self, RecordHeaderAndBody, Transaction, property_value};
-use crate::rocketmq::format::{body, topics};
-use crate::rocketmq::options::{BROKER_NAME, Settings};
-use crate::rocketmq::records::{self, Record, RecordDetail, ScanItem};
-use crate::rocketmq::startup::metadata::config;
-use crate::rocketmq::startup::record::delay_levels::DelayLevels;
-use crate::rocketmq::timer;
-use crate::store::overlay::Overlay;
-use crate::store::{ReadError, Store, StorePath};
+use crate::advisor::{LowestCommittedOffsets, simulated_release, visit_annotated_losses};
+use crate::analysis::losses::identity::MessageForm;
+use crate::consumer_offsets::tables::ConfigTables;
+use crate::contents::inspect::settings_of;
+use crate::contents::key_index::KeyIndex;
+use crate::earlier_truncation::EarlierLogTruncation;
+use crate::format::message::{self, RecordHeaderAndBody, Transaction, property_value};
+use crate::format::{body, topics};
+use crate::options::{BROKER_NAME, Settings};
+use crate::records::{self, Record, RecordDetail, ScanItem};
+use crate::startup::metadata::config;
+use crate::startup::record::delay_levels::DelayLevels;
+use crate::timer;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use serde::Serialize;
 use std::borrow::Cow;
 use std::collections::{BTreeMap, HashSet};
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::u64_of;
+use storescope_bytes::store::overlay::Overlay;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::Progress;
+use storescope_model::broker::salvage::{ExportSelection, ExportSummary};
+use storescope_model::broker::{RecoveryOptions, RecoveryResult};
+use storescope_model::contents::filter::Filter;
+use storescope_model::contents::rows::{Message, MessageRow, RecoveredLogState, RowContent};
+use storescope_model::result::losses::{Loss, LossFate};
 
 /// One line of the export; see docs/json.md.
 #[derive(Serialize)]
@@ -159,7 +159,7 @@ struct Exporter<'e> {
 }
 
 /// Passes one JSON line for each selected message to `emit_line`, and returns the totals. See
-/// [`crate::broker::salvage::Salvager::export`].
+/// [`storescope_model::broker::salvage::Salvager::export`].
 pub(super) fn export(
     store: &Store,
     recovery: &RecoveryResult,

@@ -1,10 +1,10 @@
 //! Inspects one damaged commit log record.
 
-use crate::decode::Cursor;
-use crate::decode::crc::{IEEE, full_crc32_differences, rocketmq_crc32};
-use crate::decode::num::{u32_bits, usize_of};
-use crate::model::result::damage::{DamageKind, RecordInspection};
-use crate::rocketmq::format::message::{self, MessageVersion};
+use crate::format::message::{self, MessageVersion};
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::crc::{IEEE, full_crc32_differences, rocketmq_crc32};
+use storescope_bytes::decode::num::{u32_bits, usize_of};
+use storescope_model::result::damage::{DamageKind, RecordInspection};
 
 const AFTER_MAGIC: usize = 8;
 

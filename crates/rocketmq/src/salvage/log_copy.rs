@@ -3,29 +3,31 @@
 
 use super::log_entries::{EntryReader, Framing};
 use super::read_start;
-use crate::broker::RecoveryOptions;
-use crate::broker::replication::{EpochStarts, LogFiles, Splice, edits_to_fill_gap, end_of};
-use crate::broker::salvage::{
+use crate::analysis::retention::retention_ms;
+use crate::contents::inspect::settings_of;
+use crate::contents::running::first_store_time_in;
+use crate::earlier_truncation::EarlierLogTruncation;
+use crate::format::{epoch_file, layout};
+use crate::open::replication;
+use crate::options::{ROLE, Settings, file};
+use crate::records;
+use crate::startup::record::log_walker::LogWalker;
+use std::ops::Range;
+use storescope_bytes::decode::num::{distance, pos_of};
+use storescope_bytes::store::spliced::FileSlice;
+use storescope_bytes::store::{DiskUsage, ReadAt, ReadError, ReadWindow, Store, StorePath};
+use storescope_model::Location;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::broker::replication::{
+    EpochStarts, LogFiles, Splice, edits_to_fill_gap, end_of,
+};
+use storescope_model::broker::salvage::{
     LogEntry, LogEntryIterator, LogEntryOrDamage, LogGap, LogReplica, LogReplicationInfo,
 };
-use crate::broker::staging::Staging;
-use crate::contents::filter::Filter;
-use crate::decode::num::{distance, pos_of};
-use crate::model::Location;
-use crate::model::edit::Edit;
-use crate::model::result::effects::ReplicationRole;
-use crate::rocketmq::analysis::retention::retention_ms;
-use crate::rocketmq::contents::inspect::settings_of;
-use crate::rocketmq::contents::running::first_store_time_in;
-use crate::rocketmq::earlier_truncation::EarlierLogTruncation;
-use crate::rocketmq::format::{epoch_file, layout};
-use crate::rocketmq::open::replication;
-use crate::rocketmq::options::{ROLE, Settings, file};
-use crate::rocketmq::records;
-use crate::rocketmq::startup::record::log_walker::LogWalker;
-use crate::store::spliced::FileSlice;
-use crate::store::{DiskUsage, ReadAt, ReadError, ReadWindow, Store, StorePath};
-use std::ops::Range;
+use storescope_model::broker::staging::Staging;
+use storescope_model::contents::filter::Filter;
+use storescope_model::edit::Edit;
+use storescope_model::result::effects::ReplicationRole;
 
 pub(super) struct ReplicaCommitLog {
     store: Store,

@@ -1,13 +1,13 @@
 //! Reads one commit log file as the entries by which replicas are compared.
 
-use crate::broker::replication::epoch_at;
-use crate::broker::salvage::{LogEntry, LogEntryOrDamage};
-use crate::decode::Cursor;
-use crate::model::Location;
-use crate::rocketmq::format::{dledger, message};
-use crate::rocketmq::records::{self, Record, RecordProbeResult};
-use crate::rocketmq::startup::record::log_walker::LogWalker;
-use crate::store::{ReadError, StorePath};
+use crate::format::{dledger, message};
+use crate::records::{self, Record, RecordProbeResult};
+use crate::startup::record::log_walker::LogWalker;
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::store::{ReadError, StorePath};
+use storescope_model::Location;
+use storescope_model::broker::replication::epoch_at;
+use storescope_model::broker::salvage::{LogEntry, LogEntryOrDamage};
 
 /// What becomes of the bytes between messages.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -1,17 +1,17 @@
 //! Reads the commit log from any offset, with the walker that finds the losses and the export.
 
-use crate::contents::log_records::{LogPoint, LogRecord, MessageIdentity};
-use crate::decode::java;
-use crate::decode::num::pos_of;
-use crate::model::Location;
-use crate::model::result::losses::Slot;
-use crate::rocketmq::contents::inspect::nearest_message_start;
-use crate::rocketmq::format::{layout, message};
-use crate::rocketmq::records::{self, Record, ScanItem};
-use crate::store::find::end_of_data;
-use crate::store::{ReadAt, ReadError, Store, StorePath};
+use crate::contents::inspect::nearest_message_start;
+use crate::format::{layout, message};
+use crate::records::{self, Record, ScanItem};
+use storescope_bytes::decode::java;
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::store::find::end_of_data;
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_model::Location;
+use storescope_model::contents::log_records::{LogPoint, LogRecord, MessageIdentity};
+use storescope_model::result::losses::Slot;
 
-/// See [`crate::broker::salvage::Salvager::read_log`].
+/// See [`storescope_model::broker::salvage::Salvager::read_log`].
 pub(super) fn read_log(
     store: &Store,
     from: &LogPoint,

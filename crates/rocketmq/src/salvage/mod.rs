@@ -13,26 +13,26 @@ use super::earlier_truncation::{self, EarlierLogTruncation};
 use super::format::broker_identity::{BrokerIdentity, parse_identity};
 use super::format::layout;
 use super::options::{BROKER_NAME, CLUSTER_NAME, DLEDGER_ID};
-use crate::broker::replication::Membership;
-use crate::broker::salvage::{
+use crate::contents::inspect::settings_of;
+use crate::ids;
+use crate::open::replication::replication_role;
+use crate::options::{FLUSH_TYPE, SYNC_FLUSH};
+use std::collections::BTreeMap;
+use storescope_bytes::store::{ReadError, Store, StorePath, read_range};
+use storescope_model::broker::replication::Membership;
+use storescope_model::broker::salvage::{
     ExportSelection, ExportSummary, GroupIdentity, LogCopies, LoggedFailure, Salvager,
 };
-use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::contents::log_records::{LogPoint, LogRecord};
-use crate::contents::replicas::{IdentityKind, ReplicaState};
-use crate::facts;
-use crate::model::history::MAX_LISTED;
-use crate::model::result::damage::RecordInspection;
-use crate::model::result::effects::ReplicationRole;
-use crate::model::{Fact, Finding, Progress, Severity};
-use crate::rocketmq::contents::inspect::settings_of;
-use crate::rocketmq::ids;
-use crate::rocketmq::open::replication::replication_role;
-use crate::rocketmq::options::{FLUSH_TYPE, SYNC_FLUSH};
-use crate::server_log;
-use crate::server_log::explain::ExplainedLine;
-use crate::store::{ReadError, Store, StorePath, read_range};
-use std::collections::BTreeMap;
+use storescope_model::broker::{RecoveryOptions, RecoveryResult};
+use storescope_model::contents::log_records::{LogPoint, LogRecord};
+use storescope_model::contents::replicas::{IdentityKind, ReplicaState};
+use storescope_model::facts;
+use storescope_model::history::MAX_LISTED;
+use storescope_model::result::damage::RecordInspection;
+use storescope_model::result::effects::ReplicationRole;
+use storescope_model::server_log;
+use storescope_model::server_log::explain::ExplainedLine;
+use storescope_model::{Fact, Finding, Progress, Severity};
 
 const LOG_NAME: &str = "commitlog";
 
@@ -96,7 +96,7 @@ impl Salvager for RocketMqSalvager {
 
     fn logged_truncations(&self, server_log: &str) -> Vec<Finding> {
         const LINE: &str = "maxPhyOffsetOfConsumeQueue({end}) >= processOffset({offset}), truncate dirty logic files";
-        let finding = |facts: crate::model::Facts| {
+        let finding = |facts: storescope_model::Facts| {
             let number = |name| facts.get(name).and_then(Fact::as_number);
             let (end, offset) = number("end").zip(number("offset"))?;
             let facts = facts! { offset = offset, bytes = end.saturating_sub(offset), time = facts.get("time")?.clone() };
@@ -150,7 +150,7 @@ impl Salvager for RocketMqSalvager {
     }
 
     fn votes_while_empty(&self, _: &Store, options: &RecoveryOptions) -> Result<bool, ReadError> {
-        Ok(super::uses_dledger(options) && dledger_peer_count(options) > 1)
+        Ok(crate::options::uses_dledger(options) && dledger_peer_count(options) > 1)
     }
 
     fn replica_state(

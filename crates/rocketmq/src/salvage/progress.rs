@@ -1,8 +1,8 @@
 //! Reports the progress of a pass over the commit log.
 
-use crate::model::Progress;
-use crate::rocketmq::records::{self, Record};
-use crate::store::Store;
+use crate::records::{self, Record};
+use storescope_bytes::store::Store;
+use storescope_model::Progress;
 
 /// Reports how much of the log a pass has read.
 pub(super) struct ProgressMeter<'p> {

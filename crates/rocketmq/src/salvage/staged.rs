@@ -5,16 +5,16 @@
 //! message was neither rolled back nor recalled.
 
 use super::progress::ProgressMeter;
-use crate::model::Progress;
-use crate::rocketmq::analysis::losses::identity::{MessageForm, WaitingMessages};
-use crate::rocketmq::earlier_truncation::EarlierLogTruncation;
-use crate::rocketmq::format::message;
-use crate::rocketmq::format::topics;
-use crate::rocketmq::records::{self, Record, RecordDetail, ScanItem};
-use crate::store::{ReadError, Store};
+use crate::analysis::losses::identity::{MessageForm, WaitingMessages};
+use crate::earlier_truncation::EarlierLogTruncation;
+use crate::format::message;
+use crate::format::topics;
+use crate::records::{self, Record, RecordDetail, ScanItem};
 use foldhash::quality::FixedState;
 use std::collections::{BTreeMap, HashSet};
 use std::ops::Range;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::Progress;
 
 /// What a first pass over the log finds out about delayed, timer, transactional and retried
 /// messages, so that each is exported only once.

@@ -8,16 +8,16 @@
 
 use super::common::mapped_file_queue::{MappedFileQueue, OFF_MAP};
 use super::{StartupContext, StartupError, StartupResult};
-use crate::decode::num::{java_int, long_of, pos_of, u64_of, usize_of};
-use crate::decode::{Cursor, java};
-use crate::facts;
-use crate::model::{Fact, Finding, Location, Scope, Severity};
-use crate::rocketmq::format::batch_queue::{self, UNIT};
-use crate::rocketmq::format::layout::{COMPACTION_LOG, COMPACTION_QUEUE, QueueKey};
-use crate::rocketmq::format::message::{self, FRAME_LEN, MessageVersion};
-use crate::rocketmq::ids;
-use crate::rocketmq::rules;
-use crate::store::{ReadWindow, StorePath};
+use crate::format::batch_queue::{self, UNIT};
+use crate::format::layout::{COMPACTION_LOG, COMPACTION_QUEUE, QueueKey};
+use crate::format::message::{self, FRAME_LEN, MessageVersion};
+use crate::ids;
+use crate::rules;
+use storescope_bytes::decode::num::{java_int, long_of, pos_of, u64_of, usize_of};
+use storescope_bytes::decode::{Cursor, java};
+use storescope_bytes::store::{ReadWindow, StorePath};
+use storescope_model::facts;
+use storescope_model::{Fact, Finding, Location, Scope, Severity};
 
 /// A loaded queue of a compacted topic, with its log files and queue files.
 pub(crate) struct CompactedQueue {

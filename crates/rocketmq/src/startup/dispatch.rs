@@ -12,19 +12,19 @@ use super::log_location;
 use super::record::check_message::SCHEDULE_TOPIC;
 use super::record::dispatch_request::DispatchRequest;
 use super::{StartupContext, StartupResult};
-use crate::decode::num::{java_div, pos_of};
-use crate::facts;
-use crate::model::replay::trace::{Change, LaneEnd, LaneMove, RuleId};
-use crate::model::{Fact, Facts, Location, Phase, Rule};
-use crate::rocketmq::format::checkpoint::FIELDS_WITH_LOGICS_OFFSET;
-use crate::rocketmq::format::consume_queue::{UNIT, Unit};
-use crate::rocketmq::format::layout::file_name;
-use crate::rocketmq::format::message::{self, Transaction};
-use crate::rocketmq::rules;
-use crate::store::StorePath;
-use crate::store::overlay::FileNo;
+use crate::format::checkpoint::FIELDS_WITH_LOGICS_OFFSET;
+use crate::format::consume_queue::{UNIT, Unit};
+use crate::format::layout::file_name;
+use crate::format::message::{self, Transaction};
+use crate::rules;
 use std::cell::OnceCell;
 use std::ptr;
+use storescope_bytes::decode::num::{java_div, pos_of};
+use storescope_bytes::store::StorePath;
+use storescope_bytes::store::overlay::FileNo;
+use storescope_model::facts;
+use storescope_model::replay::trace::{Change, LaneEnd, LaneMove, RuleId};
+use storescope_model::{Fact, Facts, Location, Phase, Rule};
 
 /// The effects of dispatch that have accumulated since the last recorded step.
 #[derive(Default)]

@@ -15,19 +15,19 @@ use super::{
     CONFIRM_OFFSET, INDEX_MSG_TIMESTAMP, LOGICS_MSG_TIMESTAMP, PHYSIC_MSG_TIMESTAMP,
     StartupContext, StartupError, StartupResult,
 };
-use crate::decode::{Cursor, java, num};
-use crate::facts;
-use crate::model::replay::map::LaneKind;
-use crate::model::replay::trace::Change;
-use crate::model::{Fact, Finding, Location, Rule, Scope, Severity};
-use crate::rocketmq::format::checkpoint::{self, Checkpoint};
-use crate::rocketmq::format::layout::{self, QueueKey};
-use crate::rocketmq::ids;
-use crate::rocketmq::release::{CleanShutdownScanStart, DelayLevelsLoadPhase};
-use crate::rocketmq::rules;
-use crate::store::StorePath;
-use crate::store::overlay::FileNo;
+use crate::format::checkpoint::{self, Checkpoint};
+use crate::format::layout::{self, QueueKey};
+use crate::ids;
+use crate::release::{CleanShutdownScanStart, DelayLevelsLoadPhase};
+use crate::rules;
 use std::collections::BTreeMap;
+use storescope_bytes::decode::{Cursor, java, num};
+use storescope_bytes::store::StorePath;
+use storescope_bytes::store::overlay::FileNo;
+use storescope_model::facts;
+use storescope_model::replay::map::LaneKind;
+use storescope_model::replay::trace::Change;
+use storescope_model::{Fact, Finding, Location, Rule, Scope, Severity};
 
 /// The two kinds of files that a consume queue can have.
 #[derive(Clone, Copy)]

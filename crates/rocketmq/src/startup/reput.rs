@@ -15,15 +15,15 @@ use super::record::check_message::RecordCheckResult;
 use super::record::log_scanner::LogScanner;
 use super::record::reject::RejectReason;
 use super::{CONFIRM_OFFSET, REPUT_FROM_OFFSET, StartupContext, StartupResult};
-use crate::decode::num::{long_of, pos_of, u64_of};
-use crate::facts;
-use crate::model::replay::trace::Change;
-use crate::model::{Location, Phase};
-use crate::rocketmq::format::layout;
-use crate::rocketmq::release::ReputStart;
-use crate::rocketmq::rules;
-use crate::store::overlay::FileNo;
-use crate::store::read_at_most;
+use crate::format::layout;
+use crate::release::ReputStart;
+use crate::rules;
+use storescope_bytes::decode::num::{long_of, pos_of, u64_of};
+use storescope_bytes::store::overlay::FileNo;
+use storescope_bytes::store::read_at_most;
+use storescope_model::facts;
+use storescope_model::replay::trace::Change;
+use storescope_model::{Location, Phase};
 
 use std::collections::HashSet;
 use std::ops::Range;
@@ -373,7 +373,7 @@ impl Dispatcher<'_, '_> {
     /// may be missing.
     fn expected_log_location(&self, offset: i64) -> Option<Location> {
         let size = i64::from(self.broker.log.file_size);
-        let start = offset.wrapping_sub(crate::decode::num::java_rem(offset, size));
+        let start = offset.wrapping_sub(storescope_bytes::decode::num::java_rem(offset, size));
         let path = layout::commit_log_dir().join(&layout::file_name(start));
         match self.broker.disk.find(&path) {
             Some(_) => Some(Location::before(

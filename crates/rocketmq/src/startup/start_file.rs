@@ -11,15 +11,15 @@ use super::record::log_scanner::read_and_check;
 use super::recover::RecoveryMode;
 use super::{StartupContext, StartupResult};
 
-use crate::decode::num::{u32_bits, u64_of, usize_of};
-use crate::facts;
-use crate::model::{Fact, Facts, Location, Rule};
-use crate::rocketmq::format::message::{self, FRAME_LEN, INT_LEN, LONG_LEN, MessageVersion};
-use crate::rocketmq::format::{checkpoint, layout};
-use crate::rocketmq::release::{CleanShutdownScanStart, CrashRecoveryScanStart};
-use crate::rocketmq::rules;
-use crate::store::overlay::FileNo;
-use crate::store::{ReadWindow, StorePath};
+use crate::format::message::{self, FRAME_LEN, INT_LEN, LONG_LEN, MessageVersion};
+use crate::format::{checkpoint, layout};
+use crate::release::{CleanShutdownScanStart, CrashRecoveryScanStart};
+use crate::rules;
+use storescope_bytes::decode::num::{u32_bits, u64_of, usize_of};
+use storescope_bytes::store::overlay::FileNo;
+use storescope_bytes::store::{ReadWindow, StorePath};
+use storescope_model::facts;
+use storescope_model::{Fact, Facts, Location, Rule};
 
 /// The fields of a log file's first message that decide whether the scan can start at that file.
 struct FirstMessage<'p> {

@@ -9,14 +9,14 @@
 
 use super::recover::{self, TimerFiles};
 use super::wheel::TimerWheel;
-use crate::model::Outcome;
-use crate::model::edit::Edit;
-use crate::model::result::plan::Repair;
-use crate::rocketmq::format::timer::WheelSlot;
-use crate::rocketmq::ids;
-use crate::rocketmq::options::Settings;
-use crate::store::overlay::Overlay;
-use crate::store::{ReadError, Store};
+use crate::format::timer::WheelSlot;
+use crate::ids;
+use crate::options::Settings;
+use storescope_bytes::store::overlay::Overlay;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::Outcome;
+use storescope_model::edit::Edit;
+use storescope_model::result::plan::Repair;
 
 /// The id of the finding that slots still point past the end of the timer log after recovery.
 pub(crate) const DANGLING_SLOTS: &str = ids::HAZARD_TIMER_DANGLING;

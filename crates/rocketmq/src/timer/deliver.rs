@@ -9,16 +9,14 @@
 
 use super::messages::{TIMER_QUEUE, read_scheduled};
 use super::recover::TimerStore;
-use crate::decode::num::{java_div, java_int, long_of};
-use crate::rocketmq::contents::running::{RunningBroker, TimerRead};
-use crate::rocketmq::format::consume_queue::Unit;
-use crate::rocketmq::format::timer::{
-    LOG_RECORD, MAGIC_DELETE, MAGIC_ROLL, TimerLogRecord, WheelSlot,
-};
-use crate::rocketmq::options::TimerOptions;
-use crate::rocketmq::startup::TIMER_TOPIC;
-use crate::store::ReadError;
+use crate::contents::running::{RunningBroker, TimerRead};
+use crate::format::consume_queue::Unit;
+use crate::format::timer::{LOG_RECORD, MAGIC_DELETE, MAGIC_ROLL, TimerLogRecord, WheelSlot};
+use crate::options::TimerOptions;
+use crate::startup::TIMER_TOPIC;
 use std::collections::{BTreeSet, BinaryHeap};
+use storescope_bytes::decode::num::{java_div, java_int, long_of};
+use storescope_bytes::store::ReadError;
 
 /// The maximum number of scheduled messages that are read individually. Any further ones are only
 /// counted.

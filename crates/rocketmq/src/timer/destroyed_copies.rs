@@ -1,10 +1,10 @@
 //! Finds the delivered copy of a timed message where the commit log is destroyed.
 
 use super::messages::TimerProperties;
-use crate::rocketmq::contents::key_index::KeyIndex;
-use crate::rocketmq::contents::running::RunningBroker;
-use crate::store::ReadError;
+use crate::contents::key_index::KeyIndex;
+use crate::contents::running::RunningBroker;
 use std::ops::Range;
+use storescope_bytes::store::ReadError;
 
 impl KeyIndex<'_> {
     /// Like [`Self::find_destroyed`], for a timed message. The copy must have a queue entry,

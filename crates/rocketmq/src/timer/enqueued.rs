@@ -5,12 +5,12 @@
 
 use super::log::{ScanMode, scan_file};
 use super::recover::recover_files;
-use crate::model::result::losses::{Loss, LossFate};
-use crate::rocketmq::contents::running::RunningBroker;
-use crate::rocketmq::format::topics;
-use crate::rocketmq::options::Settings;
-use crate::store::ReadError;
+use crate::contents::running::RunningBroker;
+use crate::format::topics;
+use crate::options::Settings;
 use std::collections::BTreeMap;
+use storescope_bytes::store::ReadError;
+use storescope_model::result::losses::{Loss, LossFate};
 
 /// Returns true for an intact timed message that is in no queue.
 pub(crate) fn lacks_only_queue_entry(loss: &Loss) -> bool {

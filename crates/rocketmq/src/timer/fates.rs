@@ -14,15 +14,12 @@ use super::deliver::{
 use super::log::{ScanMode, scan_file};
 use super::messages::{TIMER_QUEUE, TimerProperties, message_location, read_scheduled};
 use super::recover::TimerStore;
-use crate::decode::num::{pos_of, usize_of};
-use crate::model::Location;
-use crate::rocketmq::analysis::losses::log_search::LogSearch;
-use crate::rocketmq::contents::key_index::KeyIndex;
-use crate::rocketmq::contents::running::RunningBroker;
-use crate::rocketmq::format::timer::MAGIC_DELETE;
-use crate::rocketmq::records::{self, RecordDetail, ScanItem};
-use crate::rocketmq::startup::TIMER_TOPIC;
-use crate::store::{ReadError, ReadWindow, Store};
+use crate::analysis::losses::log_search::LogSearch;
+use crate::contents::key_index::KeyIndex;
+use crate::contents::running::RunningBroker;
+use crate::format::timer::MAGIC_DELETE;
+use crate::records::{self, RecordDetail, ScanItem};
+use crate::startup::TIMER_TOPIC;
 use foldhash::{HashMap, HashSet};
 use memchr::memmem::Finder;
 use std::borrow::Cow;
@@ -30,6 +27,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::rc::Rc;
 use std::sync::LazyLock;
+use storescope_bytes::decode::num::{pos_of, usize_of};
+use storescope_bytes::store::{ReadError, ReadWindow, Store};
+use storescope_model::Location;
 
 /// A scheduled message that may be lost or delivered twice, with its due time and location.
 #[derive(Clone, Debug)]

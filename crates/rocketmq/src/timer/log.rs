@@ -1,14 +1,14 @@
 //! The timer log (`TimerLog`), which has a record for each scheduled message. The records of a slot
 //! form a linked list, newest first.
 
-use crate::decode::num::{java_int, java_rem, long_len, long_of, pos_of, usize_of};
-use crate::decode::{Cursor, java};
-use crate::rocketmq::format::layout;
-use crate::rocketmq::format::timer::{self, BLANK_MAGIC, LOG_RECORD, TimerLogRecord};
-use crate::rocketmq::startup::common::mapped_file_queue::{MappedFile, MappedFileQueue};
-use crate::store::overlay::{LastUsedFileReadBuffer, Overlay};
-use crate::store::{ReadError, ReadWindow, StorePath};
+use crate::format::layout;
+use crate::format::timer::{self, BLANK_MAGIC, LOG_RECORD, TimerLogRecord};
+use crate::startup::common::mapped_file_queue::{MappedFile, MappedFileQueue};
 use std::collections::BTreeMap;
+use storescope_bytes::decode::num::{java_int, java_rem, long_len, long_of, pos_of, usize_of};
+use storescope_bytes::decode::{Cursor, java};
+use storescope_bytes::store::overlay::{LastUsedFileReadBuffer, Overlay};
+use storescope_bytes::store::{ReadError, ReadWindow, StorePath};
 
 /// The size of the padding record that follows the last record of a full timer log file.
 const MIN_BLANK_LEN: i32 = 16;

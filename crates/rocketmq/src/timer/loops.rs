@@ -5,16 +5,16 @@
 //! heap is full. The records that the link once led to are lost, so it can only be removed.
 
 use super::log::{ScanMode, TimerLog, scan_file, timer_log_dir};
-use crate::decode::num::pos_of;
-use crate::model::Outcome;
-use crate::model::edit::Edit;
-use crate::model::result::claim::contradiction;
-use crate::model::result::plan::Repair;
-use crate::rocketmq::format::layout;
-use crate::rocketmq::ids;
-use crate::rocketmq::options::Settings;
-use crate::store::overlay::Overlay;
-use crate::store::{ReadError, Store};
+use crate::format::layout;
+use crate::ids;
+use crate::options::Settings;
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::store::overlay::Overlay;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::Outcome;
+use storescope_model::edit::Edit;
+use storescope_model::result::claim::contradiction;
+use storescope_model::result::plan::Repair;
 
 /// The position of `prevPos` in a record.
 const LINK_AT: i64 = 4;

@@ -1,13 +1,13 @@
 //! Reads scheduled messages from the commit log and extracts the properties that the timer uses.
 
-use crate::decode::num::{pos_of, usize_of};
-use crate::decode::{Cursor, java};
-use crate::model::Location;
-use crate::rocketmq::contents::running::RunningBroker;
-use crate::rocketmq::format::consume_queue::Unit;
-use crate::rocketmq::format::message::{self, MessageVersion};
-use crate::rocketmq::records::window_for_one_record;
-use crate::store::ReadError;
+use crate::contents::running::RunningBroker;
+use crate::format::consume_queue::Unit;
+use crate::format::message::{self, MessageVersion};
+use crate::records::window_for_one_record;
+use storescope_bytes::decode::num::{pos_of, usize_of};
+use storescope_bytes::decode::{Cursor, java};
+use storescope_bytes::store::ReadError;
+use storescope_model::Location;
 
 /// The id of the timer topic's only queue.
 pub const TIMER_QUEUE: i32 = 0;

@@ -6,7 +6,7 @@
 //! the messages that are lost, delivered twice or late.
 //!
 //! Delay levels use separate queues and are not handled here. Timers in RocksDB and snapshot wheels
-//! (5.5) are not simulated; [`crate::rocketmq::open::auxiliary`] reports them.
+//! (5.5) are not simulated; [`crate::open::auxiliary`] reports them.
 
 mod dangling;
 mod deliver;
@@ -37,14 +37,14 @@ use super::open::auxiliary;
 use super::options::Settings;
 use super::release::Release;
 use super::startup::TIMER_TOPIC;
-use crate::broker::{RecoveryOptions, RecoveryResult};
-use crate::model::result::outcome::{Fate, FileFate};
-use crate::model::result::plan::Repair;
-use crate::model::{Finding, Outcome};
-use crate::store::{ReadError, Store, StorePath};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::{RecoveryOptions, RecoveryResult};
+use storescope_model::result::outcome::{Fate, FileFate};
+use storescope_model::result::plan::Repair;
+use storescope_model::{Finding, Outcome};
 
 /// Messages that were due in this period before the last write are checked too: recovery may have
 /// truncated their delivered copies, and the timer may have been running some seconds late.

@@ -2,16 +2,16 @@
 
 use super::log::{ScanMode, scan_file, timer_log_dir};
 use super::recover::recover_files;
-use crate::decode::num::{pos_of, u64_of};
-use crate::model::Location;
-use crate::model::edit::Edit;
-use crate::model::result::plan::Repair;
-use crate::rocketmq::format::layout;
-use crate::rocketmq::ids;
-use crate::rocketmq::options::Settings;
-use crate::store::ReadError;
-use crate::store::overlay::Overlay;
+use crate::format::layout;
+use crate::ids;
+use crate::options::Settings;
 use std::collections::BTreeSet;
+use storescope_bytes::decode::num::{pos_of, u64_of};
+use storescope_bytes::store::ReadError;
+use storescope_bytes::store::overlay::Overlay;
+use storescope_model::Location;
+use storescope_model::edit::Edit;
+use storescope_model::result::plan::Repair;
 
 /// The position of `offsetPy` in a record. `sizePy` follows it.
 const POINTER_AT: i64 = 28;

@@ -8,16 +8,16 @@
 use super::log::{ScanEnd, ScanMode, TimerLog, scan_file};
 use super::messages::{TIMER_QUEUE, read_scheduled};
 use super::wheel::TimerWheel;
-use crate::contents::consumer_offsets::LogEnds;
-use crate::decode::Cursor;
-use crate::rocketmq::contents::running::RunningBroker;
-use crate::rocketmq::format::consume_queue::Unit;
-use crate::rocketmq::format::layout;
-use crate::rocketmq::format::timer::{self, TimerCheckpoint};
-use crate::rocketmq::options::Settings;
-use crate::rocketmq::startup::TIMER_TOPIC;
-use crate::store::overlay::Overlay;
-use crate::store::{ReadError, StorePath};
+use crate::contents::running::RunningBroker;
+use crate::format::consume_queue::Unit;
+use crate::format::layout;
+use crate::format::timer::{self, TimerCheckpoint};
+use crate::options::Settings;
+use crate::startup::TIMER_TOPIC;
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::store::overlay::Overlay;
+use storescope_bytes::store::{ReadError, StorePath};
+use storescope_model::contents::consumer_offsets::LogEnds;
 
 /// Returns the path of the timer wheel file.
 pub fn wheel_file() -> StorePath {

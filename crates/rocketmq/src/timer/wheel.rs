@@ -1,12 +1,12 @@
 //! The timer wheel (`TimerWheel`), with one slot per tick (a second by default) for two weeks. Only
 //! slots that are in use are kept in memory.
 
-use crate::decode::Cursor;
-use crate::decode::num::{java_div, java_rem, long_of, pos_of, u64_of, usize_of};
-use crate::rocketmq::format::timer::{self, SLOT, WHEEL_LENGTH, WheelSlot};
-use crate::store::find::is_zeros;
-use crate::store::{ReadAt, ReadError, ReadWindow};
+use crate::format::timer::{self, SLOT, WHEEL_LENGTH, WheelSlot};
 use std::collections::BTreeMap;
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::{java_div, java_rem, long_of, pos_of, u64_of, usize_of};
+use storescope_bytes::store::find::is_zeros;
+use storescope_bytes::store::{ReadAt, ReadError, ReadWindow};
 
 /// The read size in bytes. The wheel file is 38 MB and mostly zeros.
 const BLOCK: u64 = 128 * SLOT;

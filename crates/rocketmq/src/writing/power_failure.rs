@@ -10,21 +10,21 @@
 //! checkpoints queue entries that were only dispatched. The simulation treats that data as flushed,
 //! which is one of the possible outcomes of a real failure.
 //!
-//! [`crate::model::lab_action::SurvivingPages`] decides which unflushed pages survive. The index
+//! [`storescope_model::lab_action::SurvivingPages`] decides which unflushed pages survive. The index
 //! is treated as flushed, so it can be ahead of the log, as it can after a real failure.
 
-use crate::decode::field_names;
-use crate::decode::num::{long_of, pos_of};
-use crate::decode::{Cursor, FieldTree, Value};
-use crate::model::Location;
-use crate::model::lab_action::UnflushedRange;
-use crate::rocketmq::contents::inspect;
-use crate::rocketmq::format::checkpoint::{Checkpoint, parse_checkpoint};
-use crate::rocketmq::format::consume_queue::{UNIT_U64, parse_queue_entry};
-use crate::rocketmq::format::layout::{self, FileRole, Layout};
-use crate::rocketmq::options::Settings;
-use crate::store::find::end_of_data;
-use crate::store::{ReadAt, ReadError, Store};
+use crate::contents::inspect;
+use crate::format::checkpoint::{Checkpoint, parse_checkpoint};
+use crate::format::consume_queue::{UNIT_U64, parse_queue_entry};
+use crate::format::layout::{self, FileRole, Layout};
+use crate::options::Settings;
+use storescope_bytes::decode::field_names;
+use storescope_bytes::decode::num::{long_of, pos_of};
+use storescope_bytes::decode::{Cursor, FieldTree, Value};
+use storescope_bytes::store::find::end_of_data;
+use storescope_bytes::store::{ReadAt, ReadError, Store};
+use storescope_model::Location;
+use storescope_model::lab_action::UnflushedRange;
 
 /// Returns the log and queue ranges that may be unflushed, starting from the message at
 /// `location`. There are none after a clean shutdown.

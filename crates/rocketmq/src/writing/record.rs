@@ -1,11 +1,9 @@
-//! Encodes commit log records as the broker does. [`crate::rocketmq::format::message`] describes
+//! Encodes commit log records as the broker does. [`crate::format::message`] describes
 //! the layout.
 
-use crate::decode::crc::rocketmq_crc32;
-use crate::decode::num::long_len;
-use crate::rocketmq::format::message::{
-    BLANK_MAGIC, MESSAGE_MAGIC, MESSAGE_MAGIC_V2, RecordHeaderAndBody,
-};
+use crate::format::message::{BLANK_MAGIC, MESSAGE_MAGIC, MESSAGE_MAGIC_V2, RecordHeaderAndBody};
+use storescope_bytes::decode::crc::rocketmq_crc32;
+use storescope_bytes::decode::num::long_len;
 
 /// Encodes a message (`MessageExtEncoder#encode`). The lengths and the body CRC are computed, so
 /// those fields of `head` are ignored. Returns `None` if a part is too long for the format.

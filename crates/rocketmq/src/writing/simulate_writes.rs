@@ -11,24 +11,24 @@
 //! message id (host names, trace data) are omitted.
 
 use super::record;
-use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
-use crate::decode::Cursor;
-use crate::decode::num::{long_len, long_of, pos_of};
-use crate::model::edit::{self, Edit};
-use crate::model::lab_action::{SimulatedMessageSpec, WriteStage};
-use crate::model::replay::trace::Mark;
-use crate::rocketmq::analysis::simulate_startup;
-use crate::rocketmq::format::checkpoint::{self, Checkpoint, parse_checkpoint};
-use crate::rocketmq::format::consume_queue::UNIT;
-use crate::rocketmq::format::layout::{self, FileRole, Layout, QueueKey};
-use crate::rocketmq::format::message::{Host, RecordHeaderAndBody};
-use crate::rocketmq::format::topics;
-use crate::rocketmq::open::detect_version::detect_version;
-use crate::rocketmq::release::Release;
-use crate::rocketmq::startup;
-use crate::rocketmq::startup::common::store_log::format_timestamp;
-use crate::store::find::end_of_data;
-use crate::store::{ReadError, Store, StorePath};
+use crate::analysis::simulate_startup;
+use crate::format::checkpoint::{self, Checkpoint, parse_checkpoint};
+use crate::format::consume_queue::UNIT;
+use crate::format::layout::{self, FileRole, Layout, QueueKey};
+use crate::format::message::{Host, RecordHeaderAndBody};
+use crate::format::topics;
+use crate::open::detect_version::detect_version;
+use crate::release::Release;
+use crate::startup;
+use crate::startup::common::store_log::format_timestamp;
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::{long_len, long_of, pos_of};
+use storescope_bytes::store::find::end_of_data;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::{BadRequest, RecoveryOptions, RecoveryResult};
+use storescope_model::edit::{self, Edit};
+use storescope_model::lab_action::{SimulatedMessageSpec, WriteStage};
+use storescope_model::replay::trace::Mark;
 
 /// Returns the edits that reset a store to its state before the first message: one preallocated log
 /// file, no queues and a zeroed checkpoint.

@@ -1,10 +1,10 @@
 //! The rows of a hex dump. Each byte is linked to its field, so that a click on either one selects
 //! the other.
 
-use crate::decode::num::{u64_of, usize_of};
-use crate::decode::{FieldRow, FieldTree, Value};
-use crate::language::{Language, numbers};
-use crate::view_model::Tone;
+use crate::Tone;
+use storescope_bytes::decode::num::{u64_of, usize_of};
+use storescope_bytes::decode::{FieldRow, FieldTree, Value};
+use storescope_language::{Language, numbers};
 
 /// The default number of bytes in a row.
 pub const BYTES_PER_ROW: u64 = 8;
@@ -157,7 +157,7 @@ pub fn format_value(value: &Value, differs: &impl Fn(&str, &str) -> String) -> S
         Value::Time(none @ (0 | -1)) => numbers::offset(*none),
         Value::Time(ms) => numbers::time(*ms),
         Value::Text(text) => text.clone(),
-        Value::Bytes(len) => numbers::bytes(crate::decode::num::long_of(*len)),
+        Value::Bytes(len) => numbers::bytes(storescope_bytes::decode::num::long_of(*len)),
         Value::Differs { stored, computed } => {
             differs(&format!("{stored:08x}"), &format!("{computed:08x}"))
         }

@@ -1,9 +1,9 @@
 //! Says which groups have consumed a message, as far as their committed offsets show.
 
-use crate::contents::consumer_offsets::ConsumerOffsets;
-use crate::contents::rows::{MessageRow, RowContent};
-use crate::facts;
-use crate::language::{Language, Sentence, keys};
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::contents::consumer_offsets::ConsumerOffsets;
+use storescope_model::contents::rows::{MessageRow, RowContent};
+use storescope_model::facts;
 
 /// Names the groups that have passed the message in `row`, and those that have not reached it.
 /// Returns `None` for a row that is not a message.

@@ -1,7 +1,7 @@
 //! Lists the fields of a record together with the bytes that belong to no field, so that every byte
 //! of the record is shown.
 
-use crate::decode::{FieldTree, Value};
+use storescope_bytes::decode::{FieldTree, Value};
 
 /// A row in the list of a record's fields: a field, or a gap between fields.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -51,7 +51,7 @@ fn declared_end(tree: &FieldTree) -> Option<u64> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::decode::{FieldRow, Value};
+    use storescope_bytes::decode::{FieldRow, Value};
 
     #[test]
     fn bytes_between_and_after_the_fields_are_gaps() {

@@ -1,19 +1,19 @@
 //! The data for the file browser: each file's role, its length before and after recovery, the steps
 //! that affect it, and the cost of deleting it. The broker names the roles, and the texts
-//! `file.<role>` in [`crate::language`] explain them.
+//! `file.<role>` in [`storescope_language`] explain them.
 
-use crate::decode::num::long_of;
-use crate::facts;
-use crate::language::{Language, keys};
-use crate::model::ids::file_roles;
-use crate::model::replay::map::LaneKind;
-use crate::model::replay::rule::StepKind;
-use crate::model::result::outcome::{Fate, FileFate};
-use crate::model::retention::{DeletionReason, ScheduledDeletion};
-use crate::model::{Change, Outcome, Step};
-use crate::store::StorePath;
-use crate::view_model::Tone;
-use crate::view_model::common::broker_terms::broker_specific_text_key;
+use crate::Tone;
+use crate::common::broker_terms::broker_specific_text_key;
+use storescope_bytes::decode::num::long_of;
+use storescope_bytes::store::StorePath;
+use storescope_language::{Language, keys};
+use storescope_model::facts;
+use storescope_model::ids::file_roles;
+use storescope_model::replay::map::LaneKind;
+use storescope_model::replay::rule::StepKind;
+use storescope_model::result::outcome::{Fate, FileFate};
+use storescope_model::retention::{DeletionReason, ScheduledDeletion};
+use storescope_model::{Change, Outcome, Step};
 
 /// The details of the file that the user has selected.
 #[derive(Clone, Debug, PartialEq)]
@@ -224,7 +224,7 @@ pub fn length_change(fate: &FileFate) -> Option<i64> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::view_model::fixture;
+    use crate::fixture;
 
     #[test]
     fn a_shortened_menu_always_contains_the_selected_file() {

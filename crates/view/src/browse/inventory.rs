@@ -1,15 +1,15 @@
 //! The inventory of an input: which kinds of file were provided, which are missing, and which files
 //! were not recognised.
 
-use crate::facts;
-use crate::language::{Language, keys};
-use crate::model::finding::FindingRole;
-use crate::model::ids::file_roles;
-use crate::model::{Finding, Outcome, ids};
-use crate::store::StorePath;
+use storescope_bytes::store::StorePath;
+use storescope_language::{Language, keys};
+use storescope_model::facts;
+use storescope_model::finding::FindingRole;
+use storescope_model::ids::file_roles;
+use storescope_model::{Finding, Outcome, ids};
 
 /// The roles of the files that a recovery depends on, as in
-/// [`crate::model::result::outcome::FileFate::role`].
+/// [`storescope_model::result::outcome::FileFate::role`].
 const COMMIT_LOG_KINDS: [&str; 6] = [
     file_roles::COMMIT_LOG,
     file_roles::CONSUME_QUEUE,

@@ -1,8 +1,8 @@
 //! Lists the queues or index files that the user can browse.
 
 use super::file_rows;
-use crate::model::Outcome;
-use crate::model::replay::map::{LaneKind, StoreStateAtStep};
+use storescope_model::Outcome;
+use storescope_model::replay::map::{LaneKind, StoreStateAtStep};
 
 /// A queue or an index file, with its numbers of entries if they are known.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -53,9 +53,9 @@ pub fn queue_or_index_summaries<'o>(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::result::outcome::{Fate, FileFate};
-    use crate::store::StorePath;
-    use crate::view_model::fixture;
+    use crate::fixture;
+    use storescope_bytes::store::StorePath;
+    use storescope_model::result::outcome::{Fate, FileFate};
 
     #[test]
     fn lists_are_lanes_or_else_files() {

@@ -2,7 +2,7 @@
 //! `list:TopicA/0 image:reput offset:17 tags:"A || B"`.
 
 use super::message_filter::{format_term, split_terms};
-use crate::model::replay::trace::StoreSnapshotPoint;
+use storescope_model::replay::trace::StoreSnapshotPoint;
 
 /// The selected queue or index file, and the pull or key query to run on it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -2,9 +2,9 @@
 //! `topic:Order* fate:cut is:readable time:2026-03-02`.
 
 use super::message_filter::{self, FilterFields, MESSAGE_FIELDS, RECORD_FIELDS};
-use crate::contents::loss_table::LossFilter;
-use crate::language::numbers;
-use crate::model::result::losses::{LossCount, LossFate};
+use storescope_language::numbers;
+use storescope_model::contents::loss_table::LossFilter;
+use storescope_model::result::losses::{LossCount, LossFate};
 
 /// The field names that the filter accepts, in the order in which the help lists them.
 pub const LOSS_FIELDS: FilterFields = &[

@@ -6,9 +6,9 @@
 //! [`FilterFields`].
 
 use super::time_range::parse_time_range;
-use crate::contents::filter::{Filter, RowCategory, TextPattern};
-use crate::model::Outcome;
 use std::ops::RangeInclusive;
+use storescope_model::Outcome;
+use storescope_model::contents::filter::{Filter, RowCategory, TextPattern};
 
 /// A parsed filter, with the terms that could not be parsed.
 #[derive(Clone, Debug, Default, PartialEq)]

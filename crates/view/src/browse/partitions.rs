@@ -4,19 +4,19 @@
 //! A filter is one line, so that it fits in a URL: `orders verdict:cut verdict:rebuilt`. Plain
 //! words filter by name. If there are several verdicts, a partition must have one of them.
 
-use crate::decode::num::long_len;
-use crate::facts;
-use crate::language::{Language, Sentence, keys, numbers};
-use crate::model::replay::rule::StepKind;
-use crate::model::result::outcome::BeforeAfter;
-use crate::model::result::partition::{PartitionFate, PartitionVerdict};
-use crate::model::{Facts, Outcome};
-use crate::store::StorePath;
-use crate::view_model::common::scale::Scale;
-use crate::view_model::common::steps;
-use crate::view_model::{Bar, Tone};
+use crate::common::scale::Scale;
+use crate::common::steps;
+use crate::{Bar, Tone};
 use std::collections::BTreeSet;
 use std::fmt;
+use storescope_bytes::decode::num::long_len;
+use storescope_bytes::store::StorePath;
+use storescope_language::{Language, Sentence, keys, numbers};
+use storescope_model::facts;
+use storescope_model::replay::rule::StepKind;
+use storescope_model::result::outcome::BeforeAfter;
+use storescope_model::result::partition::{PartitionFate, PartitionVerdict};
+use storescope_model::{Facts, Outcome};
 
 /// Returns the colour of a partition's verdict.
 pub fn tone(verdict: PartitionVerdict) -> Tone {
@@ -298,8 +298,8 @@ impl fmt::Display for PartitionFilter {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::result::outcome::Amount;
-    use crate::model::result::partition::sort_worst_first;
+    use storescope_model::result::outcome::Amount;
+    use storescope_model::result::partition::sort_worst_first;
 
     fn partition(name: &str, verdict: PartitionVerdict, cut: u64) -> PartitionFate {
         PartitionFate {

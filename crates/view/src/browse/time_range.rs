@@ -1,9 +1,9 @@
 //! Parses the dates and times in a filter. A partial time stands for a range: `2026-03-02` means
 //! that entire day.
 
-use crate::decode::calendar::{DAY_MS, epoch_days_at_month_start};
 use jiff::civil::Time;
 use std::ops::RangeInclusive;
+use storescope_bytes::decode::calendar::{DAY_MS, epoch_days_at_month_start};
 
 const SECOND_MS: i64 = 1000;
 

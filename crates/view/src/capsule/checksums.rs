@@ -1,15 +1,15 @@
 //! Decides how a capsule identifies the files of its store.
 
-use crate::evidence::Evidence;
-use crate::model::Outcome;
-use crate::store::Store;
+use storescope_bytes::store::Store;
+use storescope_model::Outcome;
+use storescope_model::evidence::Evidence;
 
 /// A larger store's preallocated space would take most of the time of hashing it.
 const MAX_HASHED_BYTES: u64 = 256 << 20;
 
 /// What the checksums in a capsule cover.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Checksums {
+pub enum Checksums {
     EntireFiles,
     /// Each file without its trailing zeros.
     Data,

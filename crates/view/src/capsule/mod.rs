@@ -23,24 +23,24 @@
 //! field by field, and the bytes that decide a recovery are usually not valid. Even a checksum
 //! would reveal a short text to a brute-force search.
 //!
-//! [`crate::analysis`] computes the evidence.
+//! [`storescope_engine::analysis`] computes the evidence.
 //!
-//! [`Evidence`]: crate::evidence::Evidence
+//! [`Evidence`]: storescope_model::evidence::Evidence
 
-pub(crate) mod checksums;
+pub mod checksums;
 mod names;
 pub mod open;
 pub mod pack;
 mod stored;
 
-use crate::evidence::aliases::Aliases;
-use crate::facts;
-use crate::language::Language;
-use crate::language::keys;
-use crate::model::{Fact, Facts};
-use crate::store::{ReadAt, ReadError, StorePath, read_at_most};
 use serde::{Deserialize, Serialize};
 use std::rc::Rc;
+use storescope_bytes::store::{ReadAt, ReadError, StorePath, read_at_most};
+use storescope_language::Language;
+use storescope_language::keys;
+use storescope_model::evidence::aliases::Aliases;
+use storescope_model::facts;
+use storescope_model::{Fact, Facts};
 
 /// The file name of the manifest. A .zip that contains this file is a capsule (a saved analysis of
 /// a store).

@@ -6,15 +6,15 @@
 //! they are matched by comparing their aliases with those in the capsule.
 
 use super::{Manifest, read_member};
-use crate::decode::hex;
-use crate::evidence::Evidence;
-use crate::evidence::aliases::{AliasTable, Aliases};
-use crate::facts;
-use crate::model::{Finding, Severity, ids};
-use crate::store::{ReadAt, ReadError, Store, StorePath};
 use sha2::{Digest, Sha256};
 use std::collections::BTreeSet;
 use std::rc::Rc;
+use storescope_bytes::decode::hex;
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_model::evidence::Evidence;
+use storescope_model::evidence::aliases::{AliasTable, Aliases};
+use storescope_model::facts;
+use storescope_model::{Finding, Severity, ids};
 
 /// The JSON key for the hash that ties a file of real names to its redacted analysis. The other
 /// keys are placeholders such as `topic-1`, which never start with `$`.

@@ -5,12 +5,12 @@ use super::{
     BYTES_FILE, EVIDENCE_FILE, MANIFEST_FILE, Manifest, REASON_NOT_INCLUDED, REASON_REDACTED,
     SCHEMA, names, read_member, stored,
 };
-use crate::broker::BrokerConf;
-use crate::evidence::Evidence;
-use crate::evidence::aliases::Aliases;
-use crate::store::partial_file::{AvailableRange, PartialFile};
-use crate::store::{ReadAt, ReadError, Store, StorePath};
 use std::rc::Rc;
+use storescope_bytes::store::partial_file::{AvailableRange, PartialFile};
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_model::broker::BrokerConf;
+use storescope_model::evidence::Evidence;
+use storescope_model::evidence::aliases::Aliases;
 
 /// A saved analysis that has been opened: its manifest, its results, and a store that serves the
 /// included bytes.

@@ -5,19 +5,19 @@ use super::checksums::Checksums;
 use super::{
     BYTES_FILE, EVIDENCE_FILE, MANIFEST_FILE, Manifest, ManifestFile, SCHEMA, names, stored,
 };
-use crate::evidence::Evidence;
-use crate::evidence::aliases::{AliasTable, Aliases};
-use crate::evidence::inputs::checksum_of_data;
-use crate::language::Language;
-use crate::model::Location;
-use crate::model::replay::trace::StoreSnapshotPoint;
-use crate::store::as_zip::write_zip;
-use crate::store::in_page::embed_zip_in_html;
-use crate::store::{ReadError, Store, StorePath, read_range};
-use crate::view_model::summary::edited_notice_from_findings;
+use crate::summary::edited_notice_from_findings;
 use std::collections::BTreeMap;
 use std::io::Write;
 use std::ops::Range;
+use storescope_bytes::store::as_zip::write_zip;
+use storescope_bytes::store::in_page::embed_zip_in_html;
+use storescope_bytes::store::{ReadError, Store, StorePath, read_range};
+use storescope_language::Language;
+use storescope_model::Location;
+use storescope_model::evidence::Evidence;
+use storescope_model::evidence::aliases::{AliasTable, Aliases};
+use storescope_model::evidence::inputs::checksum_of_data;
+use storescope_model::replay::trace::StoreSnapshotPoint;
 
 /// The maximum number of store bytes to save with an analysis. A smaller store is included
 /// completely, so every analysis can run again.
@@ -41,7 +41,7 @@ pub struct PackedCapsule {
 impl PackedCapsule {
     /// Packs a store and its analysis with their real names. `created_ms` is the current time in
     /// Unix milliseconds.
-    pub(crate) fn named(
+    pub fn named(
         store: &Store,
         evidence: Evidence,
         created_ms: i64,
@@ -51,7 +51,7 @@ impl PackedCapsule {
     }
 
     /// Packs an analysis without its names, and without any bytes or checksums of the store.
-    pub(crate) fn redacted(store: &Store, evidence: Evidence, created_ms: i64) -> Self {
+    pub fn redacted(store: &Store, evidence: Evidence, created_ms: i64) -> Self {
         Contents::redacted(store, evidence).into_capsule(created_ms)
     }
 }
@@ -118,10 +118,10 @@ impl Contents {
                 .map(|notice| notice.to_string()),
             schema: SCHEMA.to_owned(),
             evidence_version: stored::VERSION,
-            tool: crate::tool::version().to_owned(),
+            tool: storescope_model::tool::version().to_owned(),
             made: created_ms,
             broker: format!("{} {}", broker.family, broker.release),
-            verdict: crate::view_model::text::verdict_sentence(&evidence.outcome),
+            verdict: crate::text::verdict_sentence(&evidence.outcome),
             with_names: self.with_names,
             name: self.name,
             dirs: self.dirs,

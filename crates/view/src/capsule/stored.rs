@@ -6,11 +6,11 @@
 //! A new field needs `#[serde(default)]` and a run with `UPDATE_SCHEMA=1`. Any other change needs a
 //! migration at the end of [`MIGRATIONS`], which also raises [`VERSION`].
 
-use crate::evidence::Evidence;
-use crate::model::{Finding, unstated};
 use rmpv::Value;
 use serde::de::DeserializeOwned;
 use serde_transcode::Transcoder;
+use storescope_model::evidence::Evidence;
+use storescope_model::{Finding, unstated};
 
 /// The migration at index `n` turns version `n + 1` into version `n + 2`.
 const MIGRATIONS: [Migration; 3] = [
@@ -161,9 +161,9 @@ fn count_hidden_records_as_losses(evidence: &mut Value) -> Result<(), EvidenceEr
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::result::effects::StartupSideEffects;
-    use crate::model::result::losses::LossCount;
-    use crate::model::result::plan::ExpectedPlanResult;
+    use storescope_model::result::effects::StartupSideEffects;
+    use storescope_model::result::losses::LossCount;
+    use storescope_model::result::plan::ExpectedPlanResult;
 
     #[test]
     fn a_plan_of_version_3_keeps_its_total_of_lost_records() {

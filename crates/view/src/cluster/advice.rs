@@ -1,16 +1,16 @@
 //! Describes a comparison of replicas as a paragraph of advice, and as JSON.
 
 use super::words::{ClusterWords, invocation_for};
-use crate::advice::ClusterDiagnosis;
-use crate::advice::replicas::{ClusterCause, Need};
-use crate::contents::node_report::NodeReport;
-use crate::contents::replicas::{ComparedNode, ReplicaComparison};
-use crate::facts;
-use crate::language::{Language, Sentence, keys};
-use crate::model::result::advice::AdvisedAction;
-use crate::view_model::Tone;
-use crate::view_model::summary::{DescribedStep, Invocation, Summary};
+use crate::Tone;
+use crate::summary::{DescribedStep, Invocation, Summary};
 use std::collections::BTreeSet;
+use storescope_advice::ClusterDiagnosis;
+use storescope_advice::replicas::{ClusterCause, Need};
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::contents::node_report::NodeReport;
+use storescope_model::contents::replicas::{ComparedNode, ReplicaComparison};
+use storescope_model::facts;
+use storescope_model::result::advice::AdvisedAction;
 
 /// The advice for a group of replicas.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,8 +1,8 @@
 //! Builds the commands in the steps for a cluster.
 
 use super::words::{ClusterWords, NODE_PLACEHOLDER, split_host};
-use crate::language::escape::shell_word;
-use crate::view_model::summary::{Invocation, ShellCommand};
+use crate::summary::{Invocation, ShellCommand};
+use storescope_language::escape::shell_word;
 
 const CLUSTER_OPTIONS: [&str; 4] = ["--rsh", "--remote-program", "--timeout", "--gone"];
 

@@ -2,11 +2,11 @@
 
 use super::commands::{lower_min_in_sync, unclean_election};
 use super::words::ClusterWords;
-use crate::advice::replicas::ClusterCause;
-use crate::facts;
-use crate::language::keys;
-use crate::view_model::summary::{DescribedStep, step};
+use crate::summary::{DescribedStep, step};
 use std::collections::BTreeMap;
+use storescope_advice::replicas::ClusterCause;
+use storescope_language::keys;
+use storescope_model::facts;
 
 impl ClusterWords<'_> {
     /// An unclean election loses nothing only if every copy that can win it is complete.

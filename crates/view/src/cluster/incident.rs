@@ -1,10 +1,10 @@
 //! Tells the incident of a cluster to a reader who was not there.
 
 use super::words::ClusterWords;
-use crate::advice::replicas::{ClusterCause, Need};
-use crate::facts;
-use crate::language::{Sentence, keys};
-use crate::model::result::advice::AdvisedAction;
+use storescope_advice::replicas::{ClusterCause, Need};
+use storescope_language::{Sentence, keys};
+use storescope_model::facts;
+use storescope_model::result::advice::AdvisedAction;
 
 /// The title and the opening of a report.
 pub(crate) struct ClusterIncident {

@@ -18,7 +18,7 @@ pub mod advice;
 mod commands;
 mod gone;
 pub(crate) mod incident;
-pub(crate) mod node_report;
+pub mod node_report;
 pub mod nodes;
 mod obstacles;
 mod steps;

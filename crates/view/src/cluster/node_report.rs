@@ -1,17 +1,17 @@
 //! Words a node's own diagnosis in every language, because it is shown on another host.
 
-use crate::advice::{Problem, concerns_log_entries};
-use crate::contents::node_report::{NodeProblem, NodeReport, ProblemLabels};
-use crate::facts;
-use crate::language::{Language, keys};
-use crate::model::result::advice::AdvisedAction;
-use crate::model::result::problem::Remedy;
-use crate::view_model::Tone;
-use crate::view_model::results::startup_time::last_known_write;
-use crate::view_model::summary::{DescribedStep, Diagnosed, Invocation, ListedCause};
+use crate::Tone;
+use crate::results::startup_time::last_known_write;
+use crate::summary::{DescribedStep, Diagnosed, Invocation, ListedCause};
+use storescope_advice::{Problem, concerns_log_entries};
+use storescope_language::{Language, keys};
+use storescope_model::contents::node_report::{NodeProblem, NodeReport, ProblemLabels};
+use storescope_model::facts;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::problem::Remedy;
 
 /// `only_log` names the log of a broker that has no partitions. `redact` removes the user's names.
-pub(crate) fn describe(
+pub fn describe(
     diagnosed: &Diagnosed<'_>,
     only_log: &str,
     redact: fn(&Problem) -> Problem,

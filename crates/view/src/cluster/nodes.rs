@@ -1,10 +1,10 @@
 //! The nodes of the cluster that the page shows, and the route to each.
 
-use crate::broker::RecoveryOptions;
-use crate::contents::replicas::ReplicaComparison;
-use crate::view_model::navigation::route::{Route, View};
-use crate::view_model::summary::Invocation;
+use crate::navigation::route::{Route, View};
+use crate::summary::Invocation;
 use serde::{Deserialize, Serialize};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::contents::replicas::ReplicaComparison;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Node {

@@ -2,14 +2,14 @@
 
 use super::steps::limits_result;
 use super::words::{ClusterWords, NODE_PLACEHOLDER, texts_of};
-use crate::advice::replicas::{ClusterCause, ClusterProblem};
-use crate::contents::replicas::{ComparedLog, IdentityKind, QuorumObstacle, Refusal};
-use crate::facts;
-use crate::language::escape::shell_word;
-use crate::language::{Sentence, keys};
-use crate::model::{Fact, Facts};
-use crate::view_model::summary::{DescribedStep, OpenQuestion, OtherAnswer, ShellCommand, step};
+use crate::summary::{DescribedStep, OpenQuestion, OtherAnswer, ShellCommand, step};
 use std::collections::BTreeMap;
+use storescope_advice::replicas::{ClusterCause, ClusterProblem};
+use storescope_language::escape::shell_word;
+use storescope_language::{Sentence, keys};
+use storescope_model::contents::replicas::{ComparedLog, IdentityKind, QuorumObstacle, Refusal};
+use storescope_model::facts;
+use storescope_model::{Fact, Facts};
 
 impl ClusterWords<'_> {
     /// Returns the step with the text `key`, and with its exception if it has one.

@@ -2,19 +2,19 @@
 
 use super::commands::unclean_election_of_all;
 use super::words::{ClusterWords, repair_command};
-use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
-use crate::contents::replicas::{IdentityKind, Refusal};
-use crate::facts;
-use crate::language::{Sentence, keys};
-use crate::model::Fact;
-use crate::model::effect::Cure;
-use crate::model::finding::FindingRole;
-use crate::model::result::advice::AdvisedAction;
-use crate::view_model::summary::{
+use crate::summary::{
     DescribedStep, OpenQuestion, OtherAnswer, ShellCommand, step, steps_for_findings,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
+use storescope_advice::replicas::{ClusterCause, ClusterProblem, Need};
+use storescope_language::{Sentence, keys};
+use storescope_model::Fact;
+use storescope_model::contents::replicas::{IdentityKind, Refusal};
+use storescope_model::effect::Cure;
+use storescope_model::facts;
+use storescope_model::finding::FindingRole;
+use storescope_model::result::advice::AdvisedAction;
 
 impl ClusterWords<'_> {
     /// Returns what to do. Each step assumes that those before it were done.

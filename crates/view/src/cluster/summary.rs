@@ -2,17 +2,15 @@
 
 use super::advice::with_commands_of;
 use super::words::ClusterWords;
-use crate::advice::ClusterDiagnosis;
-use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
-use crate::contents::replicas::{ReplicaComparison, ReplicaFix};
-use crate::facts;
-use crate::language::{Language, Sentence, keys};
-use crate::model::result::advice::AdvisedAction;
-use crate::view_model::Tone;
-use crate::view_model::diagram::replicas::problem_tone;
-use crate::view_model::summary::{
-    Answer, CostLabels, DescribedStep, Invocation, ListedCause, Summary,
-};
+use crate::Tone;
+use crate::diagram::replicas::problem_tone;
+use crate::summary::{Answer, CostLabels, DescribedStep, Invocation, ListedCause, Summary};
+use storescope_advice::ClusterDiagnosis;
+use storescope_advice::replicas::{ClusterCause, ClusterProblem, Need};
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::contents::replicas::{ReplicaComparison, ReplicaFix};
+use storescope_model::facts;
+use storescope_model::result::advice::AdvisedAction;
 
 /// Returns the answer for all nodes. Its commands name them as `invocation` does.
 pub fn cluster_summary(

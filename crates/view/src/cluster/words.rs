@@ -1,20 +1,20 @@
 //! Puts the diagnosis of a cluster into words: a headline, the problems and some notes.
 
-use crate::advice::ClusterDiagnosis;
-use crate::advice::replicas::{ClusterCause, ClusterProblem, Need};
-use crate::contents::node_report::{ProblemLabels, Translations};
-use crate::contents::replicas::{
+use crate::common::name_list::first_names;
+use crate::summary::{Invocation, ShellCommand};
+use std::collections::BTreeSet;
+use storescope_advice::ClusterDiagnosis;
+use storescope_advice::replicas::{ClusterCause, ClusterProblem, Need};
+use storescope_bytes::store::StorePath;
+use storescope_language::escape::shell_word;
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::contents::node_report::{ProblemLabels, Translations};
+use storescope_model::contents::replicas::{
     ComparedLog, ComparedNode, IdentityKind, QuorumObstacle, Refusal, ReplicaComparison,
 };
-use crate::facts;
-use crate::language::escape::shell_word;
-use crate::language::{Language, Sentence, keys};
-use crate::model::result::advice::{AdvisedAction, StatedProblem};
-use crate::model::{Fact, Facts, Location};
-use crate::store::StorePath;
-use crate::view_model::common::name_list::first_names;
-use crate::view_model::summary::{Invocation, ShellCommand};
-use std::collections::BTreeSet;
+use storescope_model::facts;
+use storescope_model::result::advice::{AdvisedAction, StatedProblem};
+use storescope_model::{Fact, Facts, Location};
 
 /// Stands for a node in a command, where only a copy or a summary of that node was given.
 pub const NODE_PLACEHOLDER: &str = "HOST:PATH";

@@ -1,16 +1,16 @@
 //! Chooses a broker-specific text where the brokers use different terms: `map.queues.kafka`
 //! overrides `map.queues`.
 
-use crate::facts;
-use crate::language::{Language, keys};
-use crate::model::Outcome;
-use crate::model::ids::version_sources;
-use crate::model::result::outcome::BrokerUsed;
+use storescope_language::{Language, keys};
+use storescope_model::Outcome;
+use storescope_model::facts;
+use storescope_model::ids::version_sources;
+use storescope_model::result::outcome::BrokerUsed;
 
 /// Returns true for a topic or partition that the broker keeps for itself, including RocketMQ's
 /// retry topics. Views fold these.
 pub fn is_internal_topic(name: &str) -> bool {
-    crate::model::replay::lane::is_internal_topic(name)
+    storescope_model::replay::lane::is_internal_topic(name)
 }
 
 /// Returns the variant of a text key for the outcome's broker, or the key itself if there is no

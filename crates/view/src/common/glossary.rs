@@ -2,9 +2,9 @@
 //! defined by a localized text with the key `term.<broker>.<id>`. The text
 //! `spellings.<broker>.<id>` lists its spellings, separated by `|`.
 
-use crate::language::{Language, Sentence, TextStyle};
-use crate::model::Facts;
-use crate::model::result::outcome::BrokerUsed;
+use storescope_language::{Language, Sentence, TextStyle};
+use storescope_model::Facts;
+use storescope_model::result::outcome::BrokerUsed;
 
 /// The glossary of one broker: every spelling in lower case, longest first, with the key of the
 /// text that defines it.
@@ -130,8 +130,8 @@ pub fn definition(key: &str, language: Language) -> Option<Sentence> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::language::sentence;
-    use crate::view_model::fixture;
+    use crate::fixture;
+    use storescope_language::sentence;
 
     fn marked(text: &str, language: Language) -> Vec<(String, &'static str)> {
         let terms = Glossary::new(&fixture::crashed_outcome().broker, language);

@@ -1,7 +1,7 @@
 //! Shortens a list of names.
 
-use crate::facts;
-use crate::language::{Language, keys};
+use storescope_language::{Language, keys};
+use storescope_model::facts;
 
 /// Joins `names`, and says how many `more` there are.
 pub(crate) fn join_names(names: &[String], more: usize, language: Language) -> String {

@@ -1,7 +1,7 @@
 //! Converts between log offsets and pixels. Offsets are subtracted as integers before they become
 //! floats, because a float cannot distinguish large offsets that are close together.
 
-use crate::decode::num::long_len;
+use storescope_bytes::decode::num::long_len;
 
 /// The maximum number of axis breaks in a scale. A break is a long range of offsets that is
 /// compressed to a fixed width.

@@ -3,7 +3,7 @@
 //! for several rows.
 
 use super::scale::to_float;
-use crate::decode::num::{long_of, u64_of};
+use storescope_bytes::decode::num::{long_of, u64_of};
 
 /// The rows of a scrolled table that are rendered.
 #[derive(Clone, Copy, Debug, PartialEq)]

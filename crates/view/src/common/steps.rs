@@ -1,11 +1,11 @@
 //! The list of recovery steps: its rows, and the text and colour of each step.
 
-use crate::language::{Language, Sentence, keys, sentence};
-use crate::model::replay::rule::{Phase, StepKind};
-use crate::model::{Facts, Outcome, Step, Trace};
-use crate::view_model::Tone;
+use crate::Tone;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
+use storescope_language::{Language, Sentence, keys, sentence};
+use storescope_model::replay::rule::{Phase, StepKind};
+use storescope_model::{Facts, Outcome, Step, Trace};
 
 /// A row in the list of steps.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -139,7 +139,7 @@ pub fn sentence(step: &Step, language: Language) -> Sentence {
     if step.count == 1 {
         return sentence;
     }
-    let times = crate::facts! { n = step.count };
+    let times = storescope_model::facts! { n = step.count };
     sentence.then(language.sentence(keys::STEPS_TIMES, &times))
 }
 
@@ -147,8 +147,7 @@ pub fn sentence(step: &Step, language: Language) -> Sentence {
 /// release still has that bug.
 pub fn describe_known_bug(outcome: &Outcome, rule: &str, language: Language) -> Option<Sentence> {
     let fault = outcome.rules.get(rule)?.fault_of(&outcome.broker.release)?;
-    let facts =
-        crate::facts! { issue = fault.issue.to_string(), release = fault.mended.to_string() };
+    let facts = storescope_model::facts! { issue = fault.issue.to_string(), release = fault.mended.to_string() };
     Some(language.sentence(keys::RULE_FAULT, &facts))
 }
 

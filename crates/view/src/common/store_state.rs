@@ -1,6 +1,6 @@
 //! The three states in which a store can be shown.
 
-use crate::language::keys;
+use storescope_language::keys;
 
 /// The state of the store that a picture shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

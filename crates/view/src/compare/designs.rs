@@ -10,13 +10,13 @@
 //! The `Designs` program in each broker's test harness wrote the stores, and
 //! `build/site/lessons.rs` packs them for the page.
 
-use crate::facts;
-use crate::language::{Language, Sentence};
-use crate::model::replay::map::LaneKind;
-use crate::model::result::losses::{Loss, LossFate};
-use crate::model::{Change, Facts, Outcome, Step};
-use crate::view_model::Tone;
+use crate::Tone;
 use std::collections::BTreeMap;
+use storescope_language::{Language, Sentence};
+use storescope_model::facts;
+use storescope_model::replay::map::LaneKind;
+use storescope_model::result::losses::{Loss, LossFate};
+use storescope_model::{Change, Facts, Outcome, Step};
 
 /// The releases that wrote the stores, in the order of the columns.
 pub const RELEASES: [&str; 2] = ["rocketmq-4.9.3", "kafka-3.9.2"];

@@ -1,12 +1,14 @@
 //! Describes the comparison of two replicas: what is lost if either one takes over, and which one
 //! should.
 
-use crate::contents::node_pair::{FailoverResult, NodePairComparison, SlaveTruncationAction};
-use crate::contents::rows::Explanation;
-use crate::facts;
-use crate::language::{Language, Sentence, keys};
-use crate::model::{Fact, Facts};
-use crate::view_model::results::consumer_offsets;
+use crate::results::consumer_offsets;
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::contents::node_pair::{
+    FailoverResult, NodePairComparison, SlaveTruncationAction,
+};
+use storescope_model::contents::rows::Explanation;
+use storescope_model::facts;
+use storescope_model::{Fact, Facts};
 
 /// The suffix for the name of a store that `storescope open` serves. The suffix distinguishes a
 /// served store from a local folder of the same name.

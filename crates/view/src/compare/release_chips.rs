@@ -2,11 +2,11 @@
 //! recover the store differently.
 
 use super::side_by_side::describe_main_difference;
-use crate::facts;
-use crate::language::{Language, Sentence, keys};
-use crate::model::Outcome;
-use crate::model::result::difference::ComparedVerdictField;
-use crate::view_model::Tone;
+use crate::Tone;
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::Outcome;
+use storescope_model::facts;
+use storescope_model::result::difference::ComparedVerdictField;
 
 /// A group of releases that recover identically, with the differences between their verdict and the
 /// one that is shown.
@@ -155,7 +155,7 @@ fn minor_version(release: &str) -> &str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::view_model::fixture;
+    use crate::fixture;
 
     fn release_groups() -> Vec<Vec<String>> {
         let release_group = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect();
@@ -196,7 +196,7 @@ mod tests {
 
     #[test]
     fn one_verdict_under_all_releases_is_one_chip_from_the_oldest_to_the_newest() {
-        let facts = crate::facts! { releases = "4.9–5.5" };
+        let facts = storescope_model::facts! { releases = "4.9–5.5" };
         let same = Language::English
             .sentence("chip.releases-same", &facts)
             .to_string();
@@ -205,7 +205,8 @@ mod tests {
 
     /// Returns the start of a release label's text, before the description of the difference.
     fn chip_prefix(releases: &str) -> String {
-        let facts = crate::facts! { releases = releases.to_owned(), what = String::new() };
+        let facts =
+            storescope_model::facts! { releases = releases.to_owned(), what = String::new() };
         Language::English
             .sentence("chip.releases-differ", &facts)
             .to_string()
@@ -219,7 +220,7 @@ mod tests {
         assert_eq!(releases, ["5.1.4", "5.3.3"]);
         assert!(chips[0].0.starts_with(&chip_prefix("5.1")), "{chips:?}");
         assert!(chips[1].0.starts_with(&chip_prefix("5.3–5.5")), "{chips:?}");
-        let facts = crate::facts! { left = 12i64, right = 11i64 };
+        let facts = storescope_model::facts! { left = 12i64, right = 11i64 };
         let values = Language::English
             .sentence("candidates.queue-rebuilt", &facts)
             .to_string();

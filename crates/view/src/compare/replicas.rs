@@ -1,7 +1,7 @@
 //! Describes what becomes of each copy of a log if the nodes start without a repair.
 
-use crate::contents::replicas::{ComparedLog, ReplicaComparison, ReplicaFix};
-use crate::language::{Language, keys};
+use storescope_language::{Language, keys};
+use storescope_model::contents::replicas::{ComparedLog, ReplicaComparison, ReplicaFix};
 
 /// Returns the column headings and one row for each copy of each log that differs.
 pub fn table(

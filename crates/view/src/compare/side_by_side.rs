@@ -1,23 +1,23 @@
 //! Describes the comparison of two recoveries: the results that differ, and the steps at which the
 //! recoveries diverge.
 
-use crate::contents::log_pair::{EntryTotals, LogComparison};
-use crate::decode::num::{long_len, long_of};
-use crate::facts;
-use crate::language::{FindingText, Language, Sentence, keys, numbers};
-use crate::model::harm::Harm;
-use crate::model::ids::{self, totals};
-use crate::model::replay::map::StoreMap;
-use crate::model::replay::rule::RuleCitation;
-use crate::model::replay::trace::Mark;
-use crate::model::result::difference::{
+use crate::common::steps;
+use crate::results::verdict::{self, Amounts};
+use serde::{Deserialize, Serialize};
+use storescope_bytes::decode::num::{long_len, long_of};
+use storescope_language::{FindingText, Language, Sentence, keys, numbers};
+use storescope_model::contents::log_pair::{EntryTotals, LogComparison};
+use storescope_model::facts;
+use storescope_model::harm::Harm;
+use storescope_model::ids::{self, totals};
+use storescope_model::replay::map::StoreMap;
+use storescope_model::replay::rule::RuleCitation;
+use storescope_model::replay::trace::Mark;
+use storescope_model::result::difference::{
     self, AffectedMessageCount, ComparedVerdictField, OutcomeDifference, StepAlignment, UNUSED_MARK,
 };
-use crate::model::result::outcome::{Amount, EndKind, Outcome};
-use crate::model::{Fact, Step};
-use crate::view_model::common::steps;
-use crate::view_model::results::verdict::{self, Amounts};
-use serde::{Deserialize, Serialize};
+use storescope_model::result::outcome::{Amount, EndKind, Outcome};
+use storescope_model::{Fact, Step};
 
 /// One value that is compared between two recoveries: its label, and its text for the left and the
 /// right recovery.
@@ -508,8 +508,8 @@ fn describe_log_range(range: EntryTotals, language: Language) -> String {
 
 #[cfg(test)]
 mod tests {
-    use crate::model::result::difference::{StepAlignment, difference, verdict_differences};
-    use crate::view_model::fixture;
+    use crate::fixture;
+    use storescope_model::result::difference::{StepAlignment, difference, verdict_differences};
 
     #[test]
     fn an_outcome_does_not_differ_from_itself() {

@@ -2,11 +2,11 @@
 
 use super::release_chips::format_version_ranges;
 use super::side_by_side::RecoveryComparison;
-use crate::facts;
-use crate::language::{Language, Sentence, keys};
-use crate::model::harm::Harm;
-use crate::model::ids::{self, totals};
-use crate::model::result::difference::ComparedVerdictField;
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::facts;
+use storescope_model::harm::Harm;
+use storescope_model::ids::{self, totals};
+use storescope_model::result::difference::ComparedVerdictField;
 
 /// Versions whose recoveries have the same result.
 pub struct VersionResult<'c> {

@@ -6,13 +6,13 @@ use std::ops::RangeInclusive;
 /// The time between two RocketMQ messages, and before the first.
 pub const SECONDS_PER_MESSAGE: u32 = 5;
 /// The lowest time of the index stands for none, as before the first index file is full.
-pub(crate) const NEVER_INDEXED: u32 = SECONDS_PER_MESSAGE;
+pub const NEVER_INDEXED: u32 = SECONDS_PER_MESSAGE;
 /// The length of every message's body.
 pub const LETTERS: u32 = 7;
 /// The number of records in each Kafka batch, by segment.
-pub(crate) const BATCHES: [[u32; 2]; 3] = [[2, 1], [1, 2], [2, 1]];
+pub const BATCHES: [[u32; 2]; 3] = [[2, 1], [1, 2], [2, 1]];
 /// The number of records that have reached the disk of each Kafka node.
-pub(crate) const ON_NODES: [u32; 3] = [8, 6, 4];
+pub const ON_NODES: [u32; 3] = [8, 6, 4];
 /// The hardest level of the exercises.
 pub const LEVELS: u32 = 3;
 

@@ -5,9 +5,9 @@
 //! and `.ask` after it.
 
 use super::control::Control;
-use crate::language::{Language, Sentence};
-use crate::model::Facts;
 use serde::{Deserialize, Serialize};
+use storescope_language::{Language, Sentence};
+use storescope_model::Facts;
 
 /// An essay about the recovery of one broker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -146,7 +146,7 @@ impl Section {
         self.controls.contains(&control)
     }
 
-    pub(crate) fn tells(&self, topic: Topic) -> bool {
+    pub fn tells(&self, topic: Topic) -> bool {
         self.topics.contains(&topic)
     }
 }

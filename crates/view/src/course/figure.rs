@@ -1,9 +1,9 @@
 //! A simulated recovery of a figure's store, as the frames that the page draws.
 
-use crate::broker::RecoveryOptions;
-use crate::model::Facts;
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
+use storescope_model::Facts;
+use storescope_model::broker::RecoveryOptions;
 
 /// The messages of a figure's store, and what recovery does with them.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -32,7 +32,6 @@ impl Figure {
 
 /// One of the two topics, with the group that consumes it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Stream {
     Pay,
     Ship,
@@ -48,7 +47,7 @@ impl Stream {
         }
     }
 
-    pub(crate) fn group(self) -> &'static str {
+    pub fn group(self) -> &'static str {
         match self {
             Self::Pay => "billing",
             Self::Ship => "warehouse",
@@ -66,7 +65,6 @@ pub struct Delivery {
 
 /// Why a consumer receives no more.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum DeliveryEnd {
     Waits,
     /// It fails at this offset.
@@ -95,7 +93,7 @@ pub struct Message {
 }
 
 impl Message {
-    pub(crate) fn stored_body(&self) -> &str {
+    pub fn stored_body(&self) -> &str {
         self.altered.as_ref().unwrap_or(&self.body)
     }
 }
@@ -204,7 +202,7 @@ pub struct Phrase {
 }
 
 impl Phrase {
-    pub(crate) fn new(key: &str, facts: Facts) -> Self {
+    pub fn new(key: &str, facts: Facts) -> Self {
         let key = key.to_owned();
         Self { key, facts }
     }

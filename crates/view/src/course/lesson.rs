@@ -5,10 +5,10 @@
 //! recovery computes for the store's files and the broker release. A lesson therefore cannot teach
 //! something that the broker does not do.
 
-use crate::language::Language;
-use crate::model::edit::Edit;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+use storescope_language::Language;
+use storescope_model::edit::Edit;
 
 /// The name of a lesson file. The file is in the store's folder or in a folder above it.
 pub const FILE: &str = "lesson.toml";

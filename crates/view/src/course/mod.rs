@@ -10,7 +10,6 @@
 //! | [`figure`] | What a figure shows. |
 //! | [`question`] | The questions of the sections and the exercises, and the score. |
 //! | `sources` | The broker code that each section describes. |
-//! | [`simulation`] | Builds a scene's store and recovers it. It alone runs the analysis. |
 
 pub mod control;
 pub mod essay;
@@ -18,6 +17,5 @@ pub mod figure;
 pub mod lesson;
 pub mod question;
 pub mod scene;
-pub mod simulation;
 pub(crate) mod sources;
 mod traps;

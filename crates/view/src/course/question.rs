@@ -5,7 +5,7 @@ use super::control::{Control, LEVELS};
 use super::essay::{Essay, Section};
 use super::figure::{Figure, Look, Stream};
 use super::scene::Scene;
-use crate::decode::num::{long_len, usize_of};
+use storescope_bytes::decode::num::{long_len, usize_of};
 
 /// What a section's question asks for.
 #[derive(Clone, Copy)]

@@ -5,7 +5,7 @@
 
 use super::control::{Control, SECONDS_PER_MESSAGE, store_time};
 use super::essay::Essay;
-use crate::model::lab_action::Xorshift;
+use storescope_model::lab_action::Xorshift;
 
 /// What a reader may wrongly believe.
 #[derive(Clone, Copy, PartialEq)]

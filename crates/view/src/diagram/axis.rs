@@ -1,13 +1,13 @@
 //! Chooses the ranges of the commit log that the diagram compresses into axis breaks, so that the
 //! part that recovery works on fills the width.
 
-use crate::contents::loss_map::LossMap;
-use crate::model::Outcome;
-use crate::model::replay::map::StoreStateAtStep;
-use crate::model::replay::trace::LaneMove;
-use crate::view_model::common::scale::MAX_BREAKS;
-use crate::view_model::layout::timeline::{self, TimelineLayout};
+use crate::common::scale::MAX_BREAKS;
+use crate::layout::timeline::{self, TimelineLayout};
 use std::cmp::Reverse;
+use storescope_model::Outcome;
+use storescope_model::contents::loss_map::LossMap;
+use storescope_model::replay::map::StoreStateAtStep;
+use storescope_model::replay::trace::LaneMove;
 
 /// The size from which a gap (a part of the log that recovery does not touch) counts as large. A
 /// smaller gap is only compressed on the axis if it is over [`SMALL_GAP_FACTOR`] times as long as

@@ -4,8 +4,8 @@
 use super::Diagram;
 use super::pin::{RADIUS, numbered_disc};
 use super::svg::{Element, group, path, text, text_width};
-use crate::language::{Language, keys};
-use crate::view_model::Tone;
+use crate::Tone;
+use storescope_language::{Language, keys};
 
 /// The room for a pin or for the number of a step.
 const INDENT: f64 = 2.0 * RADIUS + 8.0;

@@ -3,8 +3,8 @@
 use super::log_row::row_name;
 use super::pin::RADIUS;
 use super::svg::{Element, VerticalExtent, group, rect, shorten_to_width, text, text_width};
-use crate::language::{Language, keys};
-use crate::view_model::Tone;
+use crate::Tone;
+use storescope_language::{Language, keys};
 
 const CHIP_HEIGHT: f64 = 24.0;
 const GAP: f64 = 6.0;

@@ -4,11 +4,11 @@ use super::DiagramInput;
 use super::log_row::PaintedRange;
 use super::paint::Paint;
 use super::partition_log::PartitionLog;
-use crate::contents::loss_map::{DamagedRange, LossClass};
-use crate::facts;
-use crate::language::keys;
-use crate::model::Location;
-use crate::model::result::damage::DamageKind;
+use storescope_language::keys;
+use storescope_model::Location;
+use storescope_model::contents::loss_map::{DamagedRange, LossClass};
+use storescope_model::facts;
+use storescope_model::result::damage::DamageKind;
 
 pub(super) const DESTROYED: Paint = Paint::Loss(LossClass::Destroyed);
 
@@ -40,10 +40,7 @@ pub(super) fn at<'d>(input: &DiagramInput<'d>, log: &str, offset: i64) -> Option
 }
 
 /// Returns the damage that some bytes of a log file are part of.
-pub(in crate::view_model) fn in_bytes<'d>(
-    input: &DiagramInput<'d>,
-    place: &Location,
-) -> Option<&'d DamagedRange> {
+pub(crate) fn in_bytes<'d>(input: &DiagramInput<'d>, place: &Location) -> Option<&'d DamagedRange> {
     let files = &input.outcome.map.files;
     let file = files.iter().find(|file| file.path == place.file)?;
     if input.outcome.broker.has_partitions() {
@@ -60,7 +57,7 @@ pub(in crate::view_model) fn in_bytes<'d>(
 }
 
 /// Says what happened to the bytes, as in "4 KiB of zeros".
-pub(in crate::view_model) fn name(input: &DiagramInput<'_>, range: &DamagedRange) -> String {
+pub(crate) fn name(input: &DiagramInput<'_>, range: &DamagedRange) -> String {
     let (key, bytes) = match range.kind {
         Some(DamageKind::Zeros(bytes)) => (keys::TRACKS_ZEROS, bytes),
         Some(DamageKind::FlippedBit) => (keys::TRACKS_FLIPPED_BIT, 0),

@@ -4,18 +4,18 @@
 use super::DiagramInput;
 use super::axis::CollapsedAxis;
 use super::pin::{Pins, SiteKind};
-use crate::contents::loss_map::LossMap;
-use crate::model::Outcome;
-use crate::model::replay::lane::is_internal_topic;
-use crate::model::replay::map::{LaneState, StoreStateAtStep};
-use crate::model::result::coverage::QueueCoverage;
-use crate::model::result::partition::{PartitionFate, PartitionVerdict};
-use crate::store::StorePath;
-use crate::view_model::common::scale::Scale;
-use crate::view_model::layout::lane_filter::QueueRowFilter;
-use crate::view_model::layout::timeline::TimelineLayout;
+use crate::common::scale::Scale;
+use crate::layout::lane_filter::QueueRowFilter;
+use crate::layout::timeline::TimelineLayout;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::store::StorePath;
+use storescope_model::Outcome;
+use storescope_model::contents::loss_map::LossMap;
+use storescope_model::replay::lane::is_internal_topic;
+use storescope_model::replay::map::{LaneState, StoreStateAtStep};
+use storescope_model::result::coverage::QueueCoverage;
+use storescope_model::result::partition::{PartitionFate, PartitionVerdict};
 
 /// The losses, axis breaks and row order that all diagrams of one recovery share.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -4,10 +4,10 @@ use super::DiagramInput;
 use super::damage;
 use super::paint::Paint;
 use super::svg::{Element, VerticalExtent, shorten_to_width, text};
-use crate::contents::loss_map::{DiagramRowLosses, LossClass, LossRange};
-use crate::model::replay::map::StoreStateAtStep;
-use crate::view_model::common::scale::Scale;
-use crate::view_model::layout::log_bars::LogRegion;
+use crate::common::scale::Scale;
+use crate::layout::log_bars::LogRegion;
+use storescope_model::contents::loss_map::{DiagramRowLosses, LossClass, LossRange};
+use storescope_model::replay::map::StoreStateAtStep;
 
 /// The minimum width in pixels of a lost range, so that even a small loss is visible.
 pub(super) const MIN_LOSS_WIDTH: f64 = 5.0;

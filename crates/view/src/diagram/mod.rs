@@ -32,12 +32,12 @@ pub mod tracks;
 
 use super::common::broker_terms::broker_specific_text_key;
 use super::layout::timeline::TimelineLayout;
-use crate::contents::loss_map::LossClass;
-use crate::language::{Language, keys};
-use crate::model::replay::map::StoreStateAtStep;
-use crate::model::{Facts, Outcome};
 use data::DiagramData;
 use paint::Paint;
+use storescope_language::{Language, keys};
+use storescope_model::contents::loss_map::LossClass;
+use storescope_model::replay::map::StoreStateAtStep;
+use storescope_model::{Facts, Outcome};
 use svg::Element;
 
 /// A laid-out diagram. All lengths are in pixels.

@@ -1,11 +1,11 @@
 //! The fills of the diagrams. Each has a pattern or a label, so that colour is never the only cue.
 
 use super::svg::{Element, VerticalExtent, path, rect};
-use crate::contents::loss_map::LossClass;
-use crate::language::keys;
-use crate::model::Outcome;
-use crate::model::replay::map::StoreStateAtStep;
-use crate::view_model::Tone;
+use crate::Tone;
+use storescope_language::keys;
+use storescope_model::Outcome;
+use storescope_model::contents::loss_map::LossClass;
+use storescope_model::replay::map::StoreStateAtStep;
 
 /// The fill of a range in a diagram, which shows what recovery does with the range.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

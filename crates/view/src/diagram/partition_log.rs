@@ -6,12 +6,12 @@ use super::damage::{self, DESTROYED};
 use super::data::TopicOrPartition;
 use super::log_row::{PaintedRange, paint_over, push_or_extend};
 use super::paint::Paint;
-use crate::contents::loss_map::{DiagramRowLosses, LossClass};
-use crate::decode::num::long_of;
-use crate::model::replay::map::{MapFile, StoreStateAtStep};
-use crate::model::result::amount::BeforeAfter;
-use crate::model::result::partition::{PartitionFate, PartitionVerdict};
-use crate::view_model::layout::timeline::interpolate;
+use crate::layout::timeline::interpolate;
+use storescope_bytes::decode::num::long_of;
+use storescope_model::contents::loss_map::{DiagramRowLosses, LossClass};
+use storescope_model::replay::map::{MapFile, StoreStateAtStep};
+use storescope_model::result::amount::BeforeAfter;
+use storescope_model::result::partition::{PartitionFate, PartitionVerdict};
 
 const TRUNCATED: Paint = Paint::Loss(LossClass::Truncated);
 

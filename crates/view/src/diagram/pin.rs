@@ -3,9 +3,9 @@
 use super::svg::{Element, group, text};
 use super::tracks::axis;
 use super::{DiagramClickAction, DiagramInput};
-use crate::facts;
-use crate::language::keys;
-use crate::view_model::Tone;
+use crate::Tone;
+use storescope_language::keys;
+use storescope_model::facts;
 
 pub(super) const RADIUS: f64 = 9.0;
 

@@ -9,14 +9,14 @@ use super::svg::{
     Element, VerticalExtent, group, path, shorten_to_width, text, text_ending_at, text_width,
 };
 use super::{CollapsibleRowGroup, DiagramClickAction, DiagramInput, ExpandedRowGroups};
-use crate::contents::loss_map::{LossClass, LossRange, LossRanges};
-use crate::decode::num::long_of;
-use crate::facts;
-use crate::language::{keys, numbers};
-use crate::model::replay::map::StoreStateAtStep;
-use crate::model::replay::trace::LaneMove;
-use crate::view_model::layout::lane_filter::QueueRowFilter;
-use crate::view_model::layout::timeline;
+use crate::layout::lane_filter::QueueRowFilter;
+use crate::layout::timeline;
+use storescope_bytes::decode::num::long_of;
+use storescope_language::{keys, numbers};
+use storescope_model::contents::loss_map::{LossClass, LossRange, LossRanges};
+use storescope_model::facts;
+use storescope_model::replay::map::StoreStateAtStep;
+use storescope_model::replay::trace::LaneMove;
 
 /// The indentation in pixels of a row's label, relative to the heading above the rows.
 pub(super) const INDENT: f64 = 8.0;

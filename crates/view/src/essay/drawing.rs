@@ -7,10 +7,10 @@ use crate::course::control::Control;
 use crate::course::essay::{Essay, Row};
 use crate::course::figure::{DeliveryEnd, Figure, Frame, Look, Stream};
 use crate::course::scene::Scene;
-use crate::decode::num::usize_of;
-use crate::facts;
-use crate::language::{Language, Sentence, keys};
-use crate::model::Facts;
+use storescope_bytes::decode::num::usize_of;
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::Facts;
+use storescope_model::facts;
 
 /// A figure with the scene for which it was simulated. The controls may have moved since.
 pub struct Simulated {

@@ -5,10 +5,10 @@ use super::node::{Action, Node, element};
 use crate::course::control::Control;
 use crate::course::essay::{Essay, Row, Topic};
 use crate::course::scene::Scene;
-use crate::facts;
-use crate::language::{Language, Sentence, keys};
-use crate::view_model::navigation::course::CourseRoute;
-use crate::view_model::navigation::route::{Route, StoreSource};
+use crate::navigation::course::CourseRoute;
+use crate::navigation::route::{Route, StoreSource};
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::facts;
 
 /// Draws only the logs and the consumers after a recovery, without any control.
 pub fn result_only(simulated: &Simulated, language: Language) -> Option<Node> {

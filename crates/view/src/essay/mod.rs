@@ -3,7 +3,6 @@
 //!
 //! | module | job |
 //! |---|---|
-//! | `prose` | styles a paragraph, also in the build of the site |
 //! | `node` | the elements, and what operating them does |
 //! | `drawing` | one frame of a figure, and its basic shapes |
 //! | `rows` | the rows of a figure |
@@ -16,7 +15,6 @@ mod drawing;
 mod figure;
 mod node;
 mod page;
-mod prose;
 mod questions;
 mod real_queue;
 mod rows;

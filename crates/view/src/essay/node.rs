@@ -1,15 +1,14 @@
 //! An HTML element tree that does not depend on a browser.
 
-use super::prose::{colour_of, escape, spans};
 use crate::course::control::Control;
 use crate::course::essay::Essay;
 use crate::course::scene::Scene;
-use crate::language::{Language, Sentence, TextStyle};
-use crate::view_model::navigation::route::Route;
+use crate::navigation::route::Route;
+use storescope_language::{Language, Sentence, TextStyle};
+use storescope_texts::prose::{colour_of, escape, spans};
 
 /// What happens when the reader operates an element.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub enum Action {
     /// Shows a scene at once, which also ends a playback.
     Show(Scene),

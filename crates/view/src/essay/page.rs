@@ -6,10 +6,10 @@ use crate::course::essay::{Essay, Section};
 use crate::course::question::Score;
 use crate::course::scene::Scene;
 use crate::course::sources::source_of;
-use crate::language::{Language, keys};
-use crate::view_model::navigation::course::CourseRoute;
-use crate::view_model::navigation::route::Route;
+use crate::navigation::course::CourseRoute;
+use crate::navigation::route::Route;
 use std::collections::BTreeMap;
+use storescope_language::{Language, keys};
 
 /// A built-in lesson, to which its section links.
 pub struct LessonLink {

@@ -7,10 +7,10 @@ use crate::course::control::{Control, LEVELS};
 use crate::course::essay::{Essay, Section};
 use crate::course::question::{Prediction, Question, Score};
 use crate::course::scene::Scene;
-use crate::facts;
-use crate::language::{Sentence, keys};
-use crate::view_model::navigation::course::CourseRoute;
-use crate::view_model::navigation::route::Route;
+use crate::navigation::course::CourseRoute;
+use crate::navigation::route::Route;
+use storescope_language::{Sentence, keys};
+use storescope_model::facts;
 
 impl Drawing<'_> {
     fn verdict(&self, is_right: bool, answer: String) -> Node {

@@ -2,9 +2,9 @@
 
 use super::drawing::row;
 use super::node::{Node, element};
-use crate::contents::consumer_offsets::GroupProgress;
-use crate::facts;
-use crate::language::{Language, keys};
+use storescope_language::{Language, keys};
+use storescope_model::contents::consumer_offsets::GroupProgress;
+use storescope_model::facts;
 
 /// Draws the queue of a lesson's group, or returns `None` unless that group resumes at or after its
 /// committed offset. What becomes of the unread messages is hidden until the reader has answered.

@@ -5,8 +5,8 @@ use super::node::{Action, Node, element};
 use crate::course::control::{Control, NEVER_INDEXED, clock};
 use crate::course::essay::{Essay, Row, Topic};
 use crate::course::figure::{DISK_LIMIT, Look, Message, Stream};
-use crate::facts;
-use crate::language::keys;
+use storescope_language::keys;
+use storescope_model::facts;
 
 /// The columns of one RocketMQ queue. Its consumer takes as many.
 const QUEUE_COLUMNS: usize = 4;

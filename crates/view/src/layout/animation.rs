@@ -2,14 +2,14 @@
 //! rebuild, whose bars grow frame by frame.
 
 use super::replay::ReplayCache;
-use crate::decode::num::{long_len, long_of, pos_of};
-use crate::model::replay::map::{LaneKind, StoreStateAtStep};
-use crate::model::replay::rule::StepKind;
-use crate::model::replay::trace::{LaneEnd, LaneMove};
-use crate::model::{Change, Outcome, Step};
-use crate::view_model::common::scale::{to_float, to_int};
-use crate::view_model::common::steps::{self, StepRow};
+use crate::common::scale::{to_float, to_int};
+use crate::common::steps::{self, StepRow};
 use std::num::NonZeroUsize;
+use storescope_bytes::decode::num::{long_len, long_of, pos_of};
+use storescope_model::replay::map::{LaneKind, StoreStateAtStep};
+use storescope_model::replay::rule::StepKind;
+use storescope_model::replay::trace::{LaneEnd, LaneMove};
+use storescope_model::{Change, Outcome, Step};
 
 /// How long a frame is shown while a bar grows, in milliseconds at normal speed.
 pub const GROWTH_MS: u32 = 70;

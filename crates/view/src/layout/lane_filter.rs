@@ -3,10 +3,10 @@
 //! pinned queue is always shown, at the top.
 
 use super::lanes::name_sort_key;
-use crate::model::replay::map::{LaneState, StoreStateAtStep};
-use crate::model::replay::trace::{LaneEnd, LaneMove};
 use std::cmp::Reverse;
 use std::fmt;
+use storescope_model::replay::map::{LaneState, StoreStateAtStep};
+use storescope_model::replay::trace::{LaneEnd, LaneMove};
 
 /// The sort order of the queue rows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -155,8 +155,8 @@ impl fmt::Display for QueueRowFilter {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::view_model::fixture;
-    use crate::view_model::layout::timeline::TimelineLayout;
+    use crate::fixture;
+    use crate::layout::timeline::TimelineLayout;
 
     fn names(line: &str) -> Vec<String> {
         let outcome = fixture::crashed_outcome();

@@ -1,6 +1,6 @@
 //! The order of the queues in a diagram.
 
-use crate::model::replay::map::{LaneKind, LaneState, StoreStateAtStep};
+use storescope_model::replay::map::{LaneKind, LaneState, StoreStateAtStep};
 
 /// Returns the queues' indices in `last.lanes`: truncated queues first, then rebuilt, then lagging,
 /// and empty ones last. Ties are sorted by name. The order is based on the final state, so that

@@ -1,12 +1,12 @@
 //! Which parts of each log file recovery has verified, skipped and truncated at one step.
 
-use crate::decode::num::long_of;
-use crate::model::replay::map::{FileState, LaneKind, StoreStateAtStep};
-use crate::model::replay::scanned_ranges::ScannedRanges;
-use crate::model::replay::trace::Mark;
-use crate::view_model::Tone;
-use crate::view_model::common::scale::Scale;
+use crate::Tone;
+use crate::common::scale::Scale;
 use serde::{Deserialize, Serialize};
+use storescope_bytes::decode::num::long_of;
+use storescope_model::replay::map::{FileState, LaneKind, StoreStateAtStep};
+use storescope_model::replay::scanned_ranges::ScannedRanges;
+use storescope_model::replay::trace::Mark;
 
 /// The name under which the trace records the end offset of the valid log.
 pub(crate) const PROCESS_OFFSET: &str = "processOffset";

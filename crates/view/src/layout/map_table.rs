@@ -5,8 +5,8 @@ pub use super::timeline::MAX_TABLE_ROWS;
 
 use super::step_changes;
 use super::timeline::TimelineLayout;
-use crate::model::replay::map::{LaneKind, StoreStateAtStep};
-use crate::model::result::outcome::Fate;
+use storescope_model::replay::map::{LaneKind, StoreStateAtStep};
+use storescope_model::result::outcome::Fate;
 
 /// The table row of a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -135,7 +135,7 @@ pub fn fate_id(fate: Fate) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::view_model::fixture;
+    use crate::fixture;
 
     #[test]
     fn the_table_matches_the_map_at_every_step() {

@@ -1,11 +1,11 @@
 //! Computes the state of the store at any recovery step by replaying the trace from the nearest
 //! cached state. This takes less than one animation frame, even for a million steps.
 
-use crate::model::replay::map::{FileState, StoreStateAtStep};
-use crate::model::{Outcome, Trace};
-use crate::store::StorePath;
 use foldhash::HashMap;
 use std::collections::BTreeMap;
+use storescope_bytes::store::StorePath;
+use storescope_model::replay::map::{FileState, StoreStateAtStep};
+use storescope_model::{Outcome, Trace};
 
 /// The amount of replay work between two cached states. Each recovery step counts as one, and so
 /// does each change that a step makes.
@@ -70,7 +70,7 @@ impl ReplayCache {
     }
 
     /// Returns the state after step `number`. The result equals that of
-    /// [`crate::model::replay::map::StoreMap::at`].
+    /// [`storescope_model::replay::map::StoreMap::at`].
     pub fn at(&self, trace: &Trace, number: u32) -> StoreStateAtStep {
         let Some((done, cached)) = self.cached_states.range(..=number).next_back() else {
             return StoreStateAtStep::default();
@@ -90,8 +90,8 @@ impl ReplayCache {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::Step;
-    use crate::view_model::fixture;
+    use crate::fixture;
+    use storescope_model::Step;
 
     #[test]
     fn the_cached_replay_matches_a_full_replay_at_every_step() {

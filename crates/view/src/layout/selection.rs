@@ -2,14 +2,14 @@
 //! log offset that a step concerns.
 
 use super::replay::ReplayCache;
-use crate::model::replay::map::LaneKind;
-use crate::model::replay::rule::{Phase, StepKind};
-use crate::model::replay::trace::StoreSnapshotPoint;
-use crate::model::result::outcome::EndKind;
-use crate::model::result::partition::PartitionVerdict;
-use crate::model::{Location, Outcome, Step, Trace};
-use crate::view_model::browse::partitions;
-use crate::view_model::common::steps::{self, StepRow};
+use crate::browse::partitions;
+use crate::common::steps::{self, StepRow};
+use storescope_model::replay::map::LaneKind;
+use storescope_model::replay::rule::{Phase, StepKind};
+use storescope_model::replay::trace::StoreSnapshotPoint;
+use storescope_model::result::outcome::EndKind;
+use storescope_model::result::partition::PartitionVerdict;
+use storescope_model::{Location, Outcome, Step, Trace};
 
 /// Returns the step that decides the verdict. If startup fails or hangs, this is the step where it
 /// does. If the log is damaged, this is the step that stops the scan or truncates the worst
@@ -103,14 +103,14 @@ pub fn step_location(outcome: &Outcome, number: u32) -> Option<&Location> {
 pub fn log_offset_of(replay: &ReplayCache, place: Option<&Location>) -> Option<i64> {
     let place = place.filter(|place| place.image != StoreSnapshotPoint::Missing)?;
     let now = replay.file(&place.file)?;
-    let offset = crate::decode::num::long_of(place.offset);
+    let offset = storescope_bytes::decode::num::long_of(place.offset);
     (replay.last.kind_of(now) == Some(LaneKind::Log)).then(|| now.file.start.saturating_add(offset))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::view_model::fixture;
+    use crate::fixture;
 
     #[test]
     fn the_deciding_step_is_the_check_that_stopped_the_scan() {

@@ -1,6 +1,6 @@
 //! What a step changed in a queue or an index.
 
-use crate::model::replay::map::{LaneState, StoreStateAtStep};
+use storescope_model::replay::map::{LaneState, StoreStateAtStep};
 
 /// Returns the range of log offsets over which the end of queue or index `number` moved, or `None`
 /// if the step did not change it.

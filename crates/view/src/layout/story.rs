@@ -1,18 +1,18 @@
 //! Tells a recovery in about eight chapters. Each chapter is a run of consecutive steps.
 
-use crate::decode::num::long_of;
-use crate::facts;
-use crate::language::{Language, Sentence, keys};
-use crate::model::ids::RuleRole;
-use crate::model::replay::map::{LaneKind, StoreStateAtStep};
-use crate::model::replay::rule::{Phase, StepKind};
-use crate::model::replay::trace::{LaneMove, Mark};
-use crate::model::result::partition::{PartitionFate, PartitionVerdict};
-use crate::model::{Change, Fact, Facts, Outcome, Step};
-use crate::view_model::browse::partitions;
-use crate::view_model::common::broker_terms::broker_specific_text_key;
-use crate::view_model::common::steps::StepRow;
+use crate::browse::partitions;
+use crate::common::broker_terms::broker_specific_text_key;
+use crate::common::steps::StepRow;
 use std::collections::BTreeSet;
+use storescope_bytes::decode::num::long_of;
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::facts;
+use storescope_model::ids::RuleRole;
+use storescope_model::replay::map::{LaneKind, StoreStateAtStep};
+use storescope_model::replay::rule::{Phase, StepKind};
+use storescope_model::replay::trace::{LaneMove, Mark};
+use storescope_model::result::partition::{PartitionFate, PartitionVerdict};
+use storescope_model::{Change, Fact, Facts, Outcome, Step};
 
 /// The steps from `first` to `last`.
 #[derive(Clone, Debug, PartialEq)]
@@ -161,7 +161,7 @@ pub fn stops(chapters: &[Chapter], unfolded: &BTreeSet<u32>) -> Vec<StepRow> {
 /// The limit against which recovery compares the first message of a log file, while it chooses the
 /// first file to scan.
 #[derive(Clone, Copy)]
-pub(crate) enum ScanLimit {
+pub enum ScanLimit {
     Offset(i64),
     Time(i64),
     /// A time that lies a safety margin before the one by which everything was `flushed`.

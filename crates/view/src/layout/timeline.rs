@@ -1,16 +1,16 @@
 //! The extent of the log and the order of the queues, which all steps of a recovery share.
 
-use crate::model::replay::map::{LaneKind, StoreStateAtStep};
-use crate::model::replay::trace::Mark;
-use crate::model::result::outcome::Fate;
-use crate::model::{Change, Location, Outcome};
-use crate::view_model::common::scale::{self};
-use crate::view_model::layout::lanes::{self};
-use crate::view_model::layout::log_bars::{LogLayout, PROCESS_OFFSET};
+use crate::common::scale;
+use crate::layout::lanes;
+use crate::layout::log_bars::{LogLayout, PROCESS_OFFSET};
 use foldhash::HashMap;
 use serde::{Deserialize, Serialize};
+use storescope_model::replay::map::{LaneKind, StoreStateAtStep};
+use storescope_model::replay::trace::Mark;
+use storescope_model::result::outcome::Fate;
+use storescope_model::{Change, Location, Outcome};
 
-pub use crate::view_model::layout::log_bars::process_offset;
+pub use crate::layout::log_bars::process_offset;
 
 /// The maximum number of files, and of queues and indexes, in the table that accompanies the store
 /// diagram.
@@ -125,13 +125,13 @@ pub(crate) fn without_backward_times(clock: &[(i64, i64)]) -> Vec<(i64, i64)> {
 
 /// Converts a log offset to a location, if a log file contains it.
 pub fn location_at(outcome: &Outcome, offset: i64) -> Option<Location> {
-    let lane_of = |file: &crate::model::replay::map::MapFile| outcome.map.lanes.get(file.lane);
+    let lane_of = |file: &storescope_model::replay::map::MapFile| outcome.map.lanes.get(file.lane);
     let files = outcome.map.files.iter();
     let file = files
         .filter(|file| lane_of(file).is_some_and(|lane| lane.kind == LaneKind::Log))
         .filter(|file| file.start <= offset)
         .max_by_key(|file| file.start)?;
-    let at = crate::decode::num::pos_of(offset.saturating_sub(file.start));
+    let at = storescope_bytes::decode::num::pos_of(offset.saturating_sub(file.start));
     (at < file.size).then(|| Location::before(&file.path, at, 1))
 }
 

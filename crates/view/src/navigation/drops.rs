@@ -4,9 +4,9 @@
 //! Only names are known at this point, so the decision is a default. The page always offers the
 //! other action too.
 
-use crate::contents::replicas::SUMMARY_ENDING;
-use crate::server_log::PASTED_FILE;
 use std::collections::HashSet;
+use storescope_model::contents::replicas::SUMMARY_ENDING;
+use storescope_model::server_log::PASTED_FILE;
 
 /// The folders of a store that users drop one at a time.
 const PART_FOLDERS: [&str; 4] = ["commitlog", "consumequeue", "index", "config"];

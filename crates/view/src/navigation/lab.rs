@@ -2,24 +2,24 @@
 //! simulated faults, offers further ones, and implements undo and redo.
 //!
 //! The applied and the undone actions are part of the route (the state in the URL), so a link
-//! reproduces both. [`crate::lab::faults`] applies the actions to the store's bytes.
+//! reproduces both. [`storescope_engine::lab::faults`] applies the actions to the store's bytes.
 
 use super::route::Route;
-use crate::broker::{LogRecordSpan, RecoveryOptions};
-use crate::decode::field_names;
-use crate::decode::num::long_of;
-use crate::decode::{FieldRow, FieldTree, Value};
-use crate::facts;
-use crate::language::{Language, Sentence, keys};
-use crate::model::lab_action::{
+use crate::common::broker_terms;
+use crate::compare::side_by_side::{self, ComparedValue, RecoveryComparison};
+use storescope_bytes::decode::field_names;
+use storescope_bytes::decode::num::long_of;
+use storescope_bytes::decode::{FieldRow, FieldTree, Value};
+use storescope_bytes::store::StorePath;
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::broker::{LogRecordSpan, RecoveryOptions};
+use storescope_model::facts;
+use storescope_model::lab_action::{
     PAGE, PowerLossRisk, SimulatedMessageSpec, SimulatedWriteOrFault, SurvivingPages, WriteStage,
 };
-use crate::model::result::difference::ComparedVerdictField;
-use crate::model::result::outcome::SettingSource;
-use crate::model::{Fact, Location, Outcome};
-use crate::store::StorePath;
-use crate::view_model::common::broker_terms;
-use crate::view_model::compare::side_by_side::{self, ComparedValue, RecoveryComparison};
+use storescope_model::result::difference::ComparedVerdictField;
+use storescope_model::result::outcome::SettingSource;
+use storescope_model::{Fact, Location, Outcome};
 
 impl Route {
     /// Returns this navigation state with one more crash lab action (a simulated fault or write)

@@ -2,10 +2,10 @@
 //! offsets, or search the messages.
 
 use super::route::View;
-use crate::facts;
-use crate::language::{Language, keys, numbers};
-use crate::model::{Outcome, Step};
-use crate::view_model::common::{broker_terms, steps};
+use crate::common::{broker_terms, steps};
+use storescope_language::{Language, keys, numbers};
+use storescope_model::facts;
+use storescope_model::{Outcome, Step};
 
 /// The id of the button that copies the outcome as JSON.
 pub const COPY_JSON_BUTTON: &str = "copy-json";
@@ -215,7 +215,7 @@ fn step_and_offset_entries(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::view_model::fixture;
+    use crate::fixture;
 
     fn actions_for(query: &str) -> Vec<PaletteAction> {
         let outcome = fixture::crashed_outcome();

@@ -7,17 +7,17 @@
 //! The page itself manages the browser's history, and each view parses its own filter text.
 
 use super::course::{self, CourseRoute};
-use crate::broker::RecoveryOptions;
+pub use crate::common::store_state::StoreState;
+use crate::compare::designs::FaultScenario;
 use crate::course::scene::Scene;
-use crate::language::keys;
-use crate::model::Location;
-use crate::model::lab_action::SimulatedWriteOrFault;
-use crate::model::replay::trace::StoreSnapshotPoint;
-use crate::store::StorePath;
-pub use crate::view_model::common::store_state::StoreState;
-use crate::view_model::compare::designs::FaultScenario;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 use std::collections::BTreeMap;
+use storescope_bytes::store::StorePath;
+use storescope_language::keys;
+use storescope_model::Location;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::lab_action::SimulatedWriteOrFault;
+use storescope_model::replay::trace::StoreSnapshotPoint;
 
 /// A view of a recovered store.
 ///
@@ -621,7 +621,7 @@ fn parse_location(text: &str) -> Option<Location> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::edit::Edit;
+    use storescope_model::edit::Edit;
 
     fn place(file: &str, image: StoreSnapshotPoint) -> Location {
         Location::before(&StorePath::new(file), 4096, 301).in_snapshot(image)

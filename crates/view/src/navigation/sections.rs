@@ -1,7 +1,7 @@
 //! The four sections of the page, and the views in each.
 
 use super::route::View;
-use crate::language::keys;
+use storescope_language::keys;
 
 /// A top-level section of the page, which groups related views.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -2,8 +2,8 @@
 //! `story.<sample>.happened`, `.watch` and `.why`, and points the user to one recovery step.
 
 use super::route::StoreSource;
-use crate::model::Trace;
-pub use crate::model::ids::samples::STORIES;
+use storescope_model::Trace;
+pub use storescope_model::ids::samples::STORIES;
 
 /// Returns true if the store is a built-in sample that comes with an explanation (a story).
 pub fn is_sample_with_explanation(source: &StoreSource) -> bool {

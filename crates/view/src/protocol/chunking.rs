@@ -1,13 +1,13 @@
 //! Splits a recovery result into chunks for sending to the web page, and reassembles it.
 
 use super::OutcomeDetail;
-use crate::model::replay::map::{Lane, MapFile};
-use crate::model::replay::trace::Mark;
-use crate::model::result::outcome::{BeforeAfter, FileFate};
-use crate::model::result::partition::PartitionFate;
-use crate::model::{Finding, Outcome, Step, Trace};
 use serde::{Deserialize, Serialize};
 use std::mem::take;
+use storescope_model::replay::map::{Lane, MapFile};
+use storescope_model::replay::trace::Mark;
+use storescope_model::result::outcome::{BeforeAfter, FileFate};
+use storescope_model::result::partition::PartitionFate;
+use storescope_model::{Finding, Outcome, Step, Trace};
 
 /// The maximum number of list items in one [`OutcomeChunk`].
 pub const CHUNK_ITEMS: usize = 1000;
@@ -126,7 +126,7 @@ fn send_in_chunks<T>(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::view_model::fixture;
+    use crate::fixture;
 
     #[test]
     fn a_chunked_outcome_is_reassembled_unchanged() {

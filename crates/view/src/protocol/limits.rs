@@ -1,9 +1,9 @@
 //! Limits the size of answers about a single record, so that drawing one cannot freeze the page.
 
 use super::Answer;
-use crate::contents::rows::{MessageRow, RowContent};
-use crate::decode::num::u64_of;
-use crate::decode::{FieldTree, Value};
+use storescope_bytes::decode::num::u64_of;
+use storescope_bytes::decode::{FieldTree, Value};
+use storescope_model::contents::rows::{MessageRow, RowContent};
 
 /// The maximum number of fields, properties or headers that are sent for one record.
 pub const MAX_RECORD_FIELDS: usize = 500;
@@ -91,9 +91,11 @@ fn shorten_text(text: &mut String, max_chars: usize) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::contents::rows::{BatchRecord, InternalRecord, MessageDetails, PayloadPart};
-    use crate::model::Location;
-    use crate::store::StorePath;
+    use storescope_bytes::store::StorePath;
+    use storescope_model::Location;
+    use storescope_model::contents::rows::{
+        BatchRecord, InternalRecord, MessageDetails, PayloadPart,
+    };
 
     /// A record with a million headers or a value of several megabytes would freeze the page.
     #[test]
@@ -128,7 +130,7 @@ mod tests {
         let row = MessageRow {
             place: Location::before(&StorePath::new("orders-0/0.log"), 0, 1),
             log_offset: None,
-            fate: crate::contents::rows::RowFate::Unknown,
+            fate: storescope_model::contents::rows::RowFate::Unknown,
             what: RowContent::Record(Box::new(record)),
             wrong: Vec::new(),
         };

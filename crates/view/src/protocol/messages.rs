@@ -1,15 +1,15 @@
 //! The requests that the page sends to a worker, and the responses that it receives.
 
 use super::{Answer, OutcomeChunk, Question};
-use crate::broker::{BrokerConf, RecoveryOptions};
-use crate::contents::loss_map::LossMap;
 use crate::course::lesson::Lesson;
-use crate::model::result::losses::LossCount;
-use crate::model::result::preview::StartupPreview;
-use crate::model::{Facts, Finding};
-use crate::store::StorePath;
-use crate::view_model::results::overview::Overview;
+use crate::results::overview::Overview;
 use serde::{Deserialize, Serialize};
+use storescope_bytes::store::StorePath;
+use storescope_model::broker::{BrokerConf, RecoveryOptions};
+use storescope_model::contents::loss_map::LossMap;
+use storescope_model::result::losses::LossCount;
+use storescope_model::result::preview::StartupPreview;
+use storescope_model::{Facts, Finding};
 
 /// The build id. The page and its workers compare it, because a cached page may not understand a
 /// newly downloaded worker.
@@ -94,7 +94,7 @@ pub enum Response {
     Counted {
         losses: Option<LossCount>,
         /// The English summary of the recovery, updated with the count; see
-        /// [`crate::model::result::outcome::StartupEnd::sentence`].
+        /// [`storescope_model::result::outcome::StartupEnd::sentence`].
         sentence: String,
     },
     /// The warnings about what retention will delete if the broker is started now. They depend on
@@ -174,7 +174,7 @@ pub struct StoreSummary {
     pub capsule: Option<CapsuleSummary>,
     /// The explanation of the broker's logs, if the input has logs but no store.
     #[serde(default)]
-    pub explained_log: Option<crate::server_log::explain::LogExplanation>,
+    pub explained_log: Option<storescope_model::server_log::explain::LogExplanation>,
     /// The paths of the nodes' summary files in the input.
     #[serde(default)]
     pub node_summaries: Vec<String>,

@@ -17,8 +17,8 @@ mod limits;
 mod messages;
 mod queries;
 
-pub use crate::contents::InspectedBytes;
 pub use chunking::{CHUNK_ITEMS, OutcomeChunk};
 pub use limits::{MAX_PAYLOAD_BYTES, MAX_RECORD_FIELDS};
 pub use messages::{BUILD, CapsuleSummary, Request, Response, StoreSummary, TrailingZeroOffsets};
 pub use queries::{Answer, OutcomeDetail, Question, SearchProgress};
+pub use storescope_model::contents::InspectedBytes;

@@ -1,39 +1,39 @@
 //! The questions that views ask about the open store, and their answers.
 
-use crate::broker::salvage::{ExportSelection, ExportSummary};
-use crate::broker::{LogRecordSpan, RecoveryOptions};
-use crate::contents::InspectedBytes;
-use crate::contents::consumer_offsets::ConsumerOffsets;
-use crate::contents::filter::Filter;
-use crate::contents::log_records::{LogSlice, LogWindow, TopicTotals, WindowRequest};
-use crate::contents::loss_map::LossMap;
-use crate::contents::loss_table::{LossFilter, LostRows, LostTopic};
-use crate::contents::node_pair::NodePairComparison;
-use crate::contents::replicas::ReplicaComparison;
-use crate::contents::rows::{
-    EntryRow, Explanation, FetchRequest, FetchResponse, KeyQuery, KeyQueryResult, LogScanProgress,
-    MessageDetails, MessageRow, PullRequest, PullResponse, QueueOrIndexEntryList,
-};
-use crate::lab::{OutcomeSummary, WhatIf};
-use crate::language::Language;
-use crate::model::edit::Edit;
-use crate::model::lab_action::PowerLossRisk;
-use crate::model::replay::map::LaneKind;
-use crate::model::replay::sub_steps::{SubStepRange, SubSteps};
-use crate::model::replay::trace::StoreSnapshotPoint;
-use crate::model::result::check_report::CheckReport;
-use crate::model::result::plan::{ExpectedPlanResult, Plan, Repair};
-use crate::model::versions::matrix;
-use crate::model::{Location, Step};
+use crate::compare::side_by_side::RecoveryComparison;
 use crate::report::loss_export::ExportFormat;
 use crate::report::script::Script;
 use crate::report::{Figure, ReportOptions};
-use crate::server_log::ServerLogCheck;
-use crate::store::find::SearchResult;
-use crate::store::{ReadError, StorePath};
-use crate::view_model::compare::side_by_side::RecoveryComparison;
-use crate::view_model::results::overview::Overview;
+use crate::results::overview::Overview;
 use serde::{Deserialize, Serialize};
+use storescope_bytes::store::find::SearchResult;
+use storescope_bytes::store::{ReadError, StorePath};
+use storescope_language::Language;
+use storescope_model::broker::salvage::{ExportSelection, ExportSummary};
+use storescope_model::broker::{LogRecordSpan, RecoveryOptions};
+use storescope_model::contents::InspectedBytes;
+use storescope_model::contents::consumer_offsets::ConsumerOffsets;
+use storescope_model::contents::filter::Filter;
+use storescope_model::contents::log_records::{LogSlice, LogWindow, TopicTotals, WindowRequest};
+use storescope_model::contents::loss_map::LossMap;
+use storescope_model::contents::loss_table::{LossFilter, LostRows, LostTopic};
+use storescope_model::contents::node_pair::NodePairComparison;
+use storescope_model::contents::replicas::ReplicaComparison;
+use storescope_model::contents::rows::{
+    EntryRow, Explanation, FetchRequest, FetchResponse, KeyQuery, KeyQueryResult, LogScanProgress,
+    MessageDetails, MessageRow, PullRequest, PullResponse, QueueOrIndexEntryList,
+};
+use storescope_model::edit::Edit;
+use storescope_model::lab_action::PowerLossRisk;
+use storescope_model::replay::map::LaneKind;
+use storescope_model::replay::sub_steps::{SubStepRange, SubSteps};
+use storescope_model::replay::trace::StoreSnapshotPoint;
+use storescope_model::result::check_report::CheckReport;
+use storescope_model::result::plan::{ExpectedPlanResult, Plan, Repair};
+use storescope_model::server_log::ServerLogCheck;
+use storescope_model::versions::matrix;
+use storescope_model::what_if::{OutcomeSummary, WhatIf};
+use storescope_model::{Location, Step};
 
 /// A query about the open store or its recovery. A new query needs a variant here, a variant of
 /// [`Answer`] and a match arm in the worker.

@@ -5,20 +5,20 @@ use super::document::{
     ColumnKey, Document, MAX_ROWS, count_cell, join_sentences, monospace, optional_count_cell,
 };
 use super::{ReportContext, consequences};
-use crate::evidence::inputs;
-use crate::facts;
-use crate::language::{Language, Sentence, keys, numbers};
-use crate::model::replay::rule::{Phase, StepKind};
-use crate::model::replay::trace::{Mark, StoreSnapshotPoint};
-use crate::model::result::outcome::{EndKind, Fate, FileFate, SettingSource};
-use crate::model::{Fact, Finding, Severity, Step, ids};
-use crate::view_model::common::broker_terms::broker_specific_text_key;
-use crate::view_model::common::steps;
-use crate::view_model::compare::side_by_side;
-use crate::view_model::layout::map_table::fate_id;
-use crate::view_model::layout::selection;
-use crate::view_model::{Tone, text};
+use crate::common::broker_terms::broker_specific_text_key;
+use crate::common::steps;
+use crate::compare::side_by_side;
+use crate::layout::map_table::fate_id;
+use crate::layout::selection;
+use crate::{Tone, text};
 use std::collections::BTreeMap;
+use storescope_language::{Language, Sentence, keys, numbers};
+use storescope_model::evidence::inputs;
+use storescope_model::facts;
+use storescope_model::replay::rule::{Phase, StepKind};
+use storescope_model::replay::trace::{Mark, StoreSnapshotPoint};
+use storescope_model::result::outcome::{EndKind, Fate, FileFate, SettingSource};
+use storescope_model::{Fact, Finding, Severity, Step, ids};
 
 const MAX_VERSION_ROWS: usize = 10;
 /// This many findings of one kind share a row, which names the first places.

@@ -8,19 +8,19 @@ use super::first_page::{
 use super::picture::{WIDTH, svg_file};
 use super::saved_picture::caption;
 use super::{Format, ReportOptions, html, markdown};
-use crate::contents::node_report::{NodeStep, Translations};
-use crate::contents::replicas::ReplicaComparison;
-use crate::evidence::aliases::Aliases;
-use crate::facts;
-use crate::language::escape::escape_control_keeping_lines;
-use crate::language::{Language, Sentence, keys, numbers};
-use crate::view_model::cluster::advice::{self, with_commands_of, with_words};
-use crate::view_model::cluster::incident::ClusterIncident;
-use crate::view_model::cluster::words::{ClusterWords, NODE_PLACEHOLDER, invocation_for_copies};
-use crate::view_model::summary::{Invocation, Summary};
-use crate::view_model::{compare, diagram};
+use crate::cluster::advice::{self, with_commands_of, with_words};
+use crate::cluster::incident::ClusterIncident;
+use crate::cluster::words::{ClusterWords, NODE_PLACEHOLDER, invocation_for_copies};
+use crate::summary::{Invocation, Summary};
+use crate::{compare, diagram};
 use serde_json::json;
 use std::collections::BTreeSet;
+use storescope_language::escape::escape_control_keeping_lines;
+use storescope_language::{Language, Sentence, keys, numbers};
+use storescope_model::contents::node_report::{NodeStep, Translations};
+use storescope_model::contents::replicas::ReplicaComparison;
+use storescope_model::evidence::aliases::Aliases;
+use storescope_model::facts;
 
 /// Renders the report of all nodes of a comparison.
 pub fn cluster_report(mut comparison: ReplicaComparison, options: &ReportOptions) -> String {
@@ -168,7 +168,7 @@ fn metadata(
         (keys::REPORT_NAMES, Some(names_label(options).to_owned())),
         (
             keys::REPORT_TOOL,
-            Some(format!("storescope {}", crate::tool::version())),
+            Some(format!("storescope {}", storescope_model::tool::version())),
         ),
     ];
     let known = lines.into_iter();

@@ -3,17 +3,17 @@
 
 use super::ReportContext;
 use super::document::{ColumnKey, Document, MAX_ROWS, count_cell, join_sentences, monospace};
-use crate::contents::consumer_offsets::{ConsumerOffsets, GroupProgress};
-use crate::contents::loss_table::LostTopic;
-use crate::facts;
-use crate::language::{Language, Sentence, keys};
-use crate::model::finding::FindingRole;
-use crate::model::result::basis::Basis;
-use crate::model::result::plan::Plan;
-use crate::model::{Finding, Scope};
-use crate::view_model::results::{consumer_offsets, losses, plans};
+use crate::results::{consumer_offsets, losses, plans};
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::contents::consumer_offsets::{ConsumerOffsets, GroupProgress};
+use storescope_model::contents::loss_table::LostTopic;
+use storescope_model::facts;
+use storescope_model::finding::FindingRole;
+use storescope_model::result::basis::Basis;
+use storescope_model::result::plan::Plan;
+use storescope_model::{Finding, Scope};
 
 /// The notes that the author adds to a report, in the order in which they are printed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

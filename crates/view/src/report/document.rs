@@ -1,12 +1,12 @@
 //! The content of a report as a list of format-independent blocks, which [`super::html`] and
 //! [`super::markdown`] render.
 
-use crate::decode::num::long_of;
-use crate::facts;
-use crate::language::{Language, Sentence, TextSpan, TextStyle, keys, numbers};
-use crate::model::Facts;
-use crate::view_model::Tone;
-use crate::view_model::diagram::Diagram;
+use crate::Tone;
+use crate::diagram::Diagram;
+use storescope_bytes::decode::num::long_of;
+use storescope_language::{Language, Sentence, TextSpan, TextStyle, keys, numbers};
+use storescope_model::Facts;
+use storescope_model::facts;
 
 /// The maximum number of rows that a table shows. The JSON report has every row.
 pub(super) const MAX_ROWS: usize = 50;

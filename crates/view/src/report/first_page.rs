@@ -3,20 +3,20 @@
 use super::document::{Block, ColumnKey, Document, count_cell, join_sentences};
 use super::picture::{figure_tracks, result_diagram};
 use super::{ReportContext, ReportOptions, consequences};
-use crate::contents::loss_table::LostTopic;
-use crate::facts;
-use crate::language::{Sentence, keys, numbers};
-use crate::model::finding::FindingRole;
-use crate::model::harm::Harm;
-use crate::model::replay::lane::is_internal_topic;
-use crate::model::result::advice::AdvisedAction;
-use crate::model::result::basis::Basis;
-use crate::model::result::outcome::EndKind;
-use crate::model::versions::release::VersionSource;
-use crate::model::{Fact, Finding};
-use crate::view_model::Tone;
-use crate::view_model::results::{losses, reconcile, startup_time};
-use crate::view_model::summary::{CostLabels, Summary, amount, edited_notice};
+use crate::Tone;
+use crate::results::{losses, reconcile, startup_time};
+use crate::summary::{CostLabels, Summary, amount, edited_notice};
+use storescope_language::{Sentence, keys, numbers};
+use storescope_model::contents::loss_table::LostTopic;
+use storescope_model::facts;
+use storescope_model::finding::FindingRole;
+use storescope_model::harm::Harm;
+use storescope_model::replay::lane::is_internal_topic;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::basis::Basis;
+use storescope_model::result::outcome::EndKind;
+use storescope_model::versions::release::VersionSource;
+use storescope_model::{Fact, Finding};
 
 /// The first page shows at most this many warnings and topics. The appendix has the rest.
 const MAX_WARNINGS: usize = 6;

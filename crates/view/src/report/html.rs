@@ -5,7 +5,7 @@ use super::ReportOptions;
 use super::document::{Block, Column};
 use super::markup::{STYLE, escape_html};
 use super::picture;
-use crate::language::{Sentence, TextSpan, TextStyle, keys};
+use storescope_language::{Sentence, TextSpan, TextStyle, keys};
 
 /// Returns the report as a complete HTML document.
 pub(super) fn render(blocks: &[Block], options: &ReportOptions) -> String {

@@ -1,9 +1,9 @@
 //! Exports the lost messages, one per line, for users who must send them again. Unlike a report,
 //! the export is never redacted.
 
-use crate::model::result::losses::{Loss, LossKind};
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
+use storescope_model::result::losses::{Loss, LossKind};
 
 /// The format of an export of lost messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

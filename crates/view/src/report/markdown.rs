@@ -4,9 +4,9 @@
 use super::document::{Block, Column};
 use super::markup::escape_html;
 use super::{ReportOptions, picture};
-use crate::language::escape::is_control_or_bidi;
-use crate::language::{Sentence, TextSpan, TextStyle, keys, numbers};
 use base64::prelude::{BASE64_STANDARD, Engine};
+use storescope_language::escape::is_control_or_bidi;
+use storescope_language::{Sentence, TextSpan, TextStyle, keys, numbers};
 
 /// Returns the report as Markdown. The first page is visible, and each section of the appendix is
 /// folded.

@@ -1,7 +1,7 @@
 //! The style sheet and the escaping that the HTML report and its SVG diagram share.
 
-use crate::language::escape::is_control_or_bidi;
 use std::borrow::Cow;
+use storescope_language::escape::is_control_or_bidi;
 
 pub(super) const STYLE: &str = concat!(include_str!("style.css"), include_str!("picture.css"));
 

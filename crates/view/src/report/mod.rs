@@ -39,22 +39,9 @@ pub mod script;
 pub use cluster::cluster_report;
 pub use picture::Figure;
 
-use crate::advice::Diagnosis;
-use crate::contents::log_records::{LogWindow, WindowRequest};
-use crate::contents::loss_table::{LostTopic, LostTopics};
-use crate::contents::repaired::RepairedStartup;
-use crate::evidence::aliases::Aliases;
-use crate::evidence::redact::Redact;
-use crate::evidence::{Evidence, inputs};
-use crate::facts;
-use crate::language::escape::escape_control_keeping_lines;
-use crate::language::{Language, Sentence, keys};
-use crate::model::replay::map::StoreStateAtStep;
-use crate::model::{Facts, Outcome};
-use crate::store::{ReadError, StorePath};
-use crate::view_model::common::broker_terms::broker_specific_text_key;
-use crate::view_model::summary::{Diagnosed, Incident, Summary, edited_notice};
-use crate::view_model::{advice, text};
+use crate::common::broker_terms::broker_specific_text_key;
+use crate::summary::{Diagnosed, Incident, Summary, edited_notice};
+use crate::{advice, text};
 use consequences::AuthorNotes;
 use document::{Block, Document};
 use serde::{Deserialize, Serialize};
@@ -62,6 +49,19 @@ use serde_json::json;
 use std::cell::LazyCell;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
+use storescope_advice::Diagnosis;
+use storescope_bytes::store::{ReadError, StorePath};
+use storescope_language::escape::escape_control_keeping_lines;
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::contents::log_records::{LogWindow, WindowRequest};
+use storescope_model::contents::loss_table::{LostTopic, LostTopics};
+use storescope_model::contents::repaired::RepairedStartup;
+use storescope_model::evidence::aliases::Aliases;
+use storescope_model::evidence::redact::Redact;
+use storescope_model::evidence::{Evidence, inputs};
+use storescope_model::facts;
+use storescope_model::replay::map::StoreStateAtStep;
+use storescope_model::{Facts, Outcome};
 
 /// The file format of a report.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -129,7 +129,7 @@ pub fn report_of_outcomes(outcomes: Outcomes, options: &ReportOptions) -> String
 
 /// Like [`report_of_outcomes`], with `figures`. It has `read` fetch the records in view, so that a
 /// figure shows single messages where the page does.
-pub(crate) fn report_with_records(
+pub fn report_with_records(
     outcomes: Outcomes,
     options: &ReportOptions,
     figures: &[Figure],

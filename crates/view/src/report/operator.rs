@@ -2,12 +2,12 @@
 
 use super::ReportContext;
 use super::document::{ColumnKey, Document, count_cell, monospace, optional_count_cell};
-use crate::facts;
-use crate::language::keys;
-use crate::model::result::advice::AdvisedAction;
-use crate::view_model::results::plans;
-use crate::view_model::summary::happened::what_happened;
-use crate::view_model::summary::{Summary, store_placeholders};
+use crate::results::plans;
+use crate::summary::happened::what_happened;
+use crate::summary::{Summary, store_placeholders};
+use storescope_language::keys;
+use storescope_model::facts;
+use storescope_model::result::advice::AdvisedAction;
 
 /// Adds the parts of the summary that the first page leaves out.
 pub(super) fn write_advice(report: &ReportContext<'_>, summary: &Summary, document: &mut Document) {

@@ -1,12 +1,12 @@
 //! Puts the picture of the startup after the repair below that of the startup without it.
 
-use crate::contents::repaired::RepairedStartup;
-use crate::view_model::common::store_state::StoreState;
-use crate::view_model::diagram::data::DiagramData;
-use crate::view_model::diagram::pin::{Pin, Pins};
-use crate::view_model::diagram::tracks::{TrackOptions, Tracks};
-use crate::view_model::diagram::{Diagram, DiagramInput};
-use crate::view_model::layout::timeline::TimelineLayout;
+use crate::common::store_state::StoreState;
+use crate::diagram::data::DiagramData;
+use crate::diagram::pin::{Pin, Pins};
+use crate::diagram::tracks::{TrackOptions, Tracks};
+use crate::diagram::{Diagram, DiagramInput};
+use crate::layout::timeline::TimelineLayout;
+use storescope_model::contents::repaired::RepairedStartup;
 
 /// A way to draw the tracks.
 pub(super) type Draw = fn(&DiagramInput<'_>, &TrackOptions<'_>, Pins<'_>) -> Tracks;

@@ -3,16 +3,16 @@
 use super::markup::{STYLE, escape_html};
 use super::outcomes::draw_outcomes;
 use super::{FigureRecords, ReportContext};
-use crate::contents::log_records::LogWindow;
-use crate::contents::loss_map::LossMap;
-use crate::model::result::outcome::EndKind;
-use crate::view_model::diagram::data::DiagramData;
-use crate::view_model::diagram::pin::Pins;
-use crate::view_model::diagram::svg::Element;
-use crate::view_model::diagram::tracks::{self, TrackOptions, Tracks, axis};
-use crate::view_model::diagram::{Diagram, DiagramInput, paint};
-use crate::view_model::layout::timeline::TimelineLayout;
+use crate::diagram::data::DiagramData;
+use crate::diagram::pin::Pins;
+use crate::diagram::svg::Element;
+use crate::diagram::tracks::{self, TrackOptions, Tracks, axis};
+use crate::diagram::{Diagram, DiagramInput, paint};
+use crate::layout::timeline::TimelineLayout;
 use serde::{Deserialize, Serialize};
+use storescope_model::contents::log_records::LogWindow;
+use storescope_model::contents::loss_map::LossMap;
+use storescope_model::result::outcome::EndKind;
 
 /// The width of the diagram in pixels, chosen to print well on A4 and Letter paper.
 pub(super) const WIDTH: f64 = 900.0;

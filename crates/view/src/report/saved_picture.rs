@@ -6,11 +6,11 @@ use super::first_page::{
     what_was_checked,
 };
 use super::picture::{result_diagram, svg_file};
-use crate::language::{Language, Sentence, keys};
-use crate::view_model::diagram::Diagram;
-use crate::view_model::diagram::caption::{Caption, KeyRow};
-use crate::view_model::results::reconcile::describe_unlisted_losses;
-use crate::view_model::summary::{Summary, edited_notice};
+use crate::diagram::Diagram;
+use crate::diagram::caption::{Caption, KeyRow};
+use crate::results::reconcile::describe_unlisted_losses;
+use crate::summary::{Summary, edited_notice};
+use storescope_language::{Language, Sentence, keys};
 
 /// Returns the picture of one store. If the report has a figure, that chooses the view.
 pub(super) fn render(report: &ReportContext<'_>) -> String {

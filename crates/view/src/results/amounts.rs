@@ -1,11 +1,11 @@
 //! Totals of how much of the log recovery verifies, truncates and does not read.
 
-use crate::decode::num::long_of;
-use crate::model::Outcome;
-use crate::model::replay::map::{FileState, LaneKind, StoreStateAtStep};
-use crate::view_model::layout::log_bars::{self, ScanCoverage};
-use crate::view_model::layout::timeline;
+use crate::layout::log_bars::{self, ScanCoverage};
+use crate::layout::timeline;
 use serde::{Deserialize, Serialize};
+use storescope_bytes::decode::num::long_of;
+use storescope_model::Outcome;
+use storescope_model::replay::map::{FileState, LaneKind, StoreStateAtStep};
 
 /// The exact totals that a verdict reports. They are in bytes unless the name says messages.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,14 +1,14 @@
 //! Describes consumer offsets after recovery: where each group resumes, what it receives again or
 //! misses, and where each queue ends.
 
-use crate::contents::consumer_offsets::{
+use std::collections::BTreeMap;
+use storescope_bytes::decode::num::{long_len, long_of};
+use storescope_language::{FindingText, Language, Sentence, keys, numbers};
+use storescope_model::contents::consumer_offsets::{
     ConsumerOffsets, GroupProgress, MOVED_TO_QUEUE_END, MessageSpan, QueueEnds,
 };
-use crate::decode::num::{long_len, long_of};
-use crate::facts;
-use crate::language::{FindingText, Language, Sentence, keys, numbers};
-use crate::model::{Fact, Finding, Severity};
-use std::collections::BTreeMap;
+use storescope_model::facts;
+use storescope_model::{Fact, Finding, Severity};
 
 /// Returns the consumer offsets as lines for a terminal: findings, source files, groups, and then
 /// queues.
@@ -377,8 +377,8 @@ pub(crate) fn thousandths(offset: i64, first: i64, last: i64) -> i64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::contents::consumer_offsets::NextDelivery;
-    use crate::contents::rows::Explanation;
+    use storescope_model::contents::consumer_offsets::NextDelivery;
+    use storescope_model::contents::rows::Explanation;
 
     /// Retention has deleted unread messages. The group resumes at the queue's first message and
     /// skips 15,491.

@@ -1,8 +1,8 @@
 //! Describes the result of exporting messages.
 
-use crate::broker::salvage::ExportSummary;
-use crate::facts;
-use crate::language::{Language, Sentence, keys};
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::broker::salvage::ExportSummary;
+use storescope_model::facts;
 
 /// Says how many messages were exported, and what to know before sending them again.
 pub fn sentences(summary: &ExportSummary, language: Language) -> Vec<Sentence> {

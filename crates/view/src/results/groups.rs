@@ -1,18 +1,18 @@
 //! Sorts the consumer groups by how much attention they need, and each group's queues likewise.
 
 use super::consumer_offsets::{GroupTotals, totals_by_group};
-use crate::contents::consumer_offsets::{
+use crate::common::broker_terms::key_for_broker;
+use std::collections::BTreeMap;
+use storescope_language::{FindingText, Language, Sentence, keys};
+use storescope_model::contents::consumer_offsets::{
     COMMIT_TRUNCATED, ConsumerOffsets, GroupProgress, QueueEnds,
 };
-use crate::facts;
-use crate::language::{FindingText, Language, Sentence, keys};
-use crate::model::finding::FindingRole;
-use crate::model::replay::lane::is_internal_topic;
-use crate::model::result::outcome::BrokerUsed;
-use crate::model::result::plan::Plan;
-use crate::model::{Fact, Finding};
-use crate::view_model::common::broker_terms::key_for_broker;
-use std::collections::BTreeMap;
+use storescope_model::facts;
+use storescope_model::finding::FindingRole;
+use storescope_model::replay::lane::is_internal_topic;
+use storescope_model::result::outcome::BrokerUsed;
+use storescope_model::result::plan::Plan;
+use storescope_model::{Fact, Finding};
 
 /// What a startup means for a group or for one of its queues. The most urgent sorts first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

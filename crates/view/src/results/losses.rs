@@ -1,13 +1,13 @@
 //! Describes lost messages, both one by one and as totals.
 
-use crate::contents::loss_table::{LostOffsets, LostTopic};
-use crate::facts;
-use crate::language::{Language, Sentence, keys, numbers};
-use crate::model::result::losses::{Loss, LossCount, LossFate};
-use crate::model::result::outcome::BrokerUsed;
-use crate::model::result::plan::LossTotals;
-use crate::view_model::common::broker_terms;
+use crate::common::broker_terms;
 use std::collections::BTreeMap;
+use storescope_language::{Language, Sentence, keys, numbers};
+use storescope_model::contents::loss_table::{LostOffsets, LostTopic};
+use storescope_model::facts;
+use storescope_model::result::losses::{Loss, LossCount, LossFate};
+use storescope_model::result::outcome::BrokerUsed;
+use storescope_model::result::plan::LossTotals;
 
 /// Returns the label for the way in which a message is lost.
 pub fn loss_kind_label(fate: LossFate, language: Language) -> &'static str {

@@ -2,9 +2,9 @@
 //! page stays responsive.
 
 use super::verdict::VerdictData;
-use crate::model::Outcome;
-use crate::view_model::layout::timeline::TimelineLayout;
+use crate::layout::timeline::TimelineLayout;
 use serde::{Deserialize, Serialize};
+use storescope_model::Outcome;
 
 /// The view data of a recovery that is the same at every step and in every language.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

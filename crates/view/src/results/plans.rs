@@ -1,16 +1,16 @@
 //! Describes repair plans: their steps, their results and their side effects.
 
 use super::losses;
-use crate::broker::RecoveryOptions;
-use crate::decode::num::long_of;
-use crate::facts;
-use crate::language::{Language, Sentence, keys, numbers};
-use crate::model::Finding;
-use crate::model::edit::Edit;
-use crate::model::finding::FindingRole;
-use crate::model::result::plan::{ExpectedPlanResult, Plan, Repair};
-use crate::store::StorePath;
-use crate::view_model::Tone;
+use crate::Tone;
+use storescope_bytes::decode::num::long_of;
+use storescope_bytes::store::StorePath;
+use storescope_language::{Language, Sentence, keys, numbers};
+use storescope_model::Finding;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::edit::Edit;
+use storescope_model::facts;
+use storescope_model::finding::FindingRole;
+use storescope_model::result::plan::{ExpectedPlanResult, Plan, Repair};
 
 /// Returns the instructions of a plan, with one sentence for each repair and setting. A plan
 /// without changes gets a single sentence.
@@ -410,8 +410,8 @@ pub fn describe_fastest_plan(plans: &[Plan], language: Language) -> Option<Sente
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::result::losses::LossCount;
-    use crate::store::StorePath;
+    use storescope_bytes::store::StorePath;
+    use storescope_model::result::losses::LossCount;
 
     fn plan(steps: Vec<Edit>, starts: bool, lost: Option<u64>) -> Plan {
         let losses = lost.map(|cut| LossCount {

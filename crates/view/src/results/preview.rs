@@ -1,11 +1,11 @@
 //! Describes the preview of a recovery, which the page shows while the log is still being scanned.
 
 use super::startup_time;
-use crate::facts;
-use crate::language::{Language, Sentence, keys};
-use crate::model::Step;
-use crate::model::result::preview::StartupPreview;
-use crate::view_model::common::steps;
+use crate::common::steps;
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::Step;
+use storescope_model::facts;
+use storescope_model::result::preview::StartupPreview;
 
 /// Describes how the broker stopped, what recovery has decided so far, and how much it will read.
 pub fn sentences(preview: &StartupPreview, language: Language) -> Vec<Sentence> {

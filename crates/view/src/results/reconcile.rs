@@ -1,10 +1,10 @@
 //! Relates a view's own figures to those of the summary. Where two figures differ for a reason, the
 //! view names both.
 
-use crate::contents::consumer_offsets::ConsumerOffsets;
-use crate::facts;
-use crate::language::{Language, Sentence, keys};
-use crate::model::result::plan::{ExpectedPlanResult, LossTotals, Plan};
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::contents::consumer_offsets::ConsumerOffsets;
+use storescope_model::facts;
+use storescope_model::result::plan::{ExpectedPlanResult, LossTotals, Plan};
 
 pub(crate) fn unrepaired(plans: &[Plan]) -> Option<&ExpectedPlanResult> {
     Some(&Plan::unrepaired(plans)?.expect)

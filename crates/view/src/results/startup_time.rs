@@ -1,13 +1,13 @@
 //! Estimates how long startup takes from the bytes that recovery reads, and explains why recovery
 //! begins where it does.
 
-use crate::decode::num::long_of;
-use crate::facts;
-use crate::language::{Language, Sentence, keys, numbers};
-use crate::model::replay::rule::Phase;
-use crate::model::result::basis::Basis;
-use crate::model::{Fact, Outcome};
-use crate::view_model::common::steps;
+use crate::common::steps;
+use storescope_bytes::decode::num::long_of;
+use storescope_language::{Language, Sentence, keys, numbers};
+use storescope_model::facts;
+use storescope_model::replay::rule::Phase;
+use storescope_model::result::basis::Basis;
+use storescope_model::{Fact, Outcome};
 
 /// The default read speed in MB per second, which is that of an ordinary disk in a data centre.
 pub const DEFAULT_DISK_SPEED: u64 = 150;

@@ -1,20 +1,20 @@
 //! The details of one recovery: why it ends as it does, what was not checked, and its figures.
 
 pub use super::amounts::{Amounts, amounts};
-use crate::decode::num::long_of;
-use crate::facts;
-use crate::language::{FindingText, Language, Sentence, keys, numbers};
-use crate::model::ids::file_roles;
-use crate::model::replay::map::StoreStateAtStep;
-use crate::model::result::outcome::{EndKind, EntryCounts};
-use crate::model::result::partial_log;
-use crate::model::{Fact, Facts, Finding, Outcome, Severity, ids};
-use crate::view_model::Tone;
-use crate::view_model::common::broker_terms::{broker_specific_text_key, broker_text};
-use crate::view_model::common::steps;
-use crate::view_model::layout::selection;
+use crate::Tone;
+use crate::common::broker_terms::{broker_specific_text_key, broker_text};
+use crate::common::steps;
+use crate::layout::selection;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
+use storescope_bytes::decode::num::long_of;
+use storescope_language::{FindingText, Language, Sentence, keys, numbers};
+use storescope_model::facts;
+use storescope_model::ids::file_roles;
+use storescope_model::replay::map::StoreStateAtStep;
+use storescope_model::result::outcome::{EndKind, EntryCounts};
+use storescope_model::result::partial_log;
+use storescope_model::{Fact, Facts, Finding, Outcome, Severity, ids};
 
 /// A labelled number that is shown next to the verdict.
 #[derive(Clone, Debug, PartialEq)]
@@ -351,9 +351,9 @@ fn needs_queue_tiles(outcome: &Outcome) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::result::losses::LossCount;
-    use crate::view_model::fixture;
-    use crate::view_model::summary::startup_result;
+    use crate::fixture;
+    use crate::summary::startup_result;
+    use storescope_model::result::losses::LossCount;
 
     fn headline(outcome: &Outcome) -> String {
         startup_result(outcome, Language::English).to_string()

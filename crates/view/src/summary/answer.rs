@@ -1,16 +1,16 @@
 //! The structure of every answer, for one store and for a cluster. It says each sentence once.
 
 use super::{DescribedStep, ListedCause, Summary, join_sentences, step};
-use crate::facts;
-use crate::language::{Language, Sentence, keys};
-use crate::model::result::advice::AdvisedAction;
-use crate::view_model::Tone;
-use crate::view_model::diagram::pin::tone_among;
+use crate::Tone;
+use crate::diagram::pin::tone_among;
 use std::collections::BTreeSet;
 use std::mem::take;
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::facts;
+use storescope_model::result::advice::AdvisedAction;
 
 /// The parts of an answer, each worded without regard to the others.
-pub(crate) struct Answer {
+pub struct Answer {
     pub action: AdvisedAction,
     pub tone: Tone,
     pub headline: Sentence,
@@ -24,7 +24,7 @@ pub(crate) struct Answer {
 }
 
 /// A premise of the steps that only the operator can settle.
-pub(crate) struct OpenQuestion {
+pub struct OpenQuestion {
     /// One sentence with the assumption, and then what to do otherwise.
     pub text: DescribedStep,
     /// The premise as a question for yes or no.
@@ -35,7 +35,7 @@ pub(crate) struct OpenQuestion {
 
 /// What becomes of the steps if an assumption is wrong.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum OtherAnswer {
+pub enum OtherAnswer {
     Replaces,
     Amends,
     /// The steps without a copy apply.

@@ -2,15 +2,15 @@
 //! premise decides the action.
 
 use super::{SummaryContext, join_sentences};
-use crate::advice::{AdvisedStep, Assumption};
-use crate::facts;
-use crate::language::{FindingText, Language, Sentence, keys};
-use crate::model::effect::Cure;
-use crate::model::finding::FindingRole;
-use crate::model::ids::{self, node_roles};
-use crate::model::result::advice::AdvisedAction;
-use crate::model::result::basis::{Basis, Premise, PremiseState, StatedPremise, Subject};
-use crate::model::result::premises::{FILES_COMPLETE, FILES_CONTRADICTORY};
+use storescope_advice::{AdvisedStep, Assumption};
+use storescope_language::{FindingText, Language, Sentence, keys};
+use storescope_model::effect::Cure;
+use storescope_model::facts;
+use storescope_model::finding::FindingRole;
+use storescope_model::ids::{self, node_roles};
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::basis::{Basis, Premise, PremiseState, StatedPremise, Subject};
+use storescope_model::result::premises::{FILES_COMPLETE, FILES_CONTRADICTORY};
 
 /// Returns one short sentence for each premise, and one for the log that was read on the host. The
 /// version is always named, the role unless the question asks for it, and any other premise only if

@@ -2,19 +2,19 @@
 
 use super::names::{list_names, mentions, same_applies_to, subject_of};
 use super::{SummaryContext, join_sentences};
-use crate::advice::{Headline, RepairEffect};
-use crate::facts;
-use crate::language::{FindingText, Sentence, TextStyle, keys};
-use crate::model::Finding;
-use crate::model::Scope;
-use crate::model::effect::Cure;
-use crate::model::finding::FindingRole;
-use crate::model::harm::Harm;
-use crate::model::replay::reserved_names::is_built_in_group;
-use crate::model::result::damage::DamageKind;
-use crate::model::result::problem::{Cause, CauseKind, Problem, Remedy};
-use crate::store::StorePath;
 use std::collections::BTreeSet;
+use storescope_advice::{Headline, RepairEffect};
+use storescope_bytes::store::StorePath;
+use storescope_language::{FindingText, Sentence, TextStyle, keys};
+use storescope_model::Finding;
+use storescope_model::Scope;
+use storescope_model::effect::Cure;
+use storescope_model::facts;
+use storescope_model::finding::FindingRole;
+use storescope_model::harm::Harm;
+use storescope_model::replay::reserved_names::is_built_in_group;
+use storescope_model::result::damage::DamageKind;
+use storescope_model::result::problem::{Cause, CauseKind, Problem, Remedy};
 
 /// Says what is wrong, in which file and at which offset.
 pub(super) fn describe_cause(context: &SummaryContext<'_>, problem: &Problem) -> Sentence {

@@ -1,10 +1,10 @@
 //! Builds the commands of the broker's own tools that a step needs.
 
 use super::invocation::ShellCommand;
-use crate::language::escape::shell_word;
-use crate::language::{FindingText, Language, sentence};
-use crate::model::{Facts, Finding};
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_language::escape::shell_word;
+use storescope_language::{FindingText, Language, sentence};
+use storescope_model::{Facts, Finding};
 
 /// The word of a [`FindingText::JointCommand`] that the parts replace.
 const PARTS: &str = "{parts}";
@@ -108,8 +108,8 @@ fn fill_command(kind: FindingText, finding: &Finding) -> Option<Words> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::facts;
-    use crate::model::Severity;
+    use storescope_model::Severity;
+    use storescope_model::facts;
 
     #[test]
     fn a_finding_gets_the_command_whose_values_it_has() {

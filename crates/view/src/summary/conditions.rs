@@ -2,17 +2,17 @@
 
 use super::headline::is_only_unsimulated;
 use super::{SummaryContext, basis, join_sentences};
-use crate::advice::{AdvisedStep, Headline};
-use crate::facts;
-use crate::language::{FindingText, Language, Sentence, keys};
-use crate::model::effect::Cure;
-use crate::model::finding::FindingRole;
-use crate::model::harm::Harm;
-use crate::model::result::advice::AdvisedAction;
-use crate::model::result::plan::Plan;
-use crate::model::{Fact, Finding};
-use crate::view_model::results::plans;
-use crate::view_model::results::verdict::{advice_to_copy_older_files, describe_unchecked_parts};
+use crate::results::plans;
+use crate::results::verdict::{advice_to_copy_older_files, describe_unchecked_parts};
+use storescope_advice::{AdvisedStep, Headline};
+use storescope_language::{FindingText, Language, Sentence, keys};
+use storescope_model::effect::Cure;
+use storescope_model::facts;
+use storescope_model::finding::FindingRole;
+use storescope_model::harm::Harm;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::plan::Plan;
+use storescope_model::{Fact, Finding};
 
 /// Returns the conditions and caveats of the advice, with the `price` of the repair among them.
 pub(super) fn advice_conditions(

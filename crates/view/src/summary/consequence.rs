@@ -2,12 +2,12 @@
 //! another version in a comparison.
 
 use super::{Invocation, SummaryContext, cause, warnings, with_diagnosis};
-use crate::facts;
-use crate::language::{FindingText, Language, Sentence, keys};
-use crate::model::harm::Harm;
-use crate::model::result::outcome::EndKind;
-use crate::model::{Finding, Outcome};
-use crate::view_model::results::{losses, verdict};
+use crate::results::{losses, verdict};
+use storescope_language::{FindingText, Language, Sentence, keys};
+use storescope_model::facts;
+use storescope_model::harm::Harm;
+use storescope_model::result::outcome::EndKind;
+use storescope_model::{Finding, Outcome};
 
 const MAX_SIDE_EFFECTS: usize = 2;
 
@@ -42,7 +42,7 @@ fn describe_consequence(context: &SummaryContext<'_>) -> Sentence {
 }
 
 /// Says whether the broker starts, and then why not or at what cost.
-pub(crate) fn startup_result(outcome: &Outcome, language: Language) -> Sentence {
+pub fn startup_result(outcome: &Outcome, language: Language) -> Sentence {
     let end = &outcome.end;
     let of_rule = end.rule.as_ref().map(|rule| FindingText::End.key(rule));
     if let Some(own) = of_rule.and_then(|key| language.find_sentence(&key, &end.facts)) {

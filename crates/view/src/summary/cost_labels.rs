@@ -2,14 +2,14 @@
 
 use super::cause::prevents_skips;
 use super::{SummaryContext, uncounted};
-use crate::advice::{AdvisedStep, Consequence, Problem, StepKind, repeats_uncounted};
-use crate::facts;
-use crate::language::{FindingText, Language, keys};
-use crate::model::finding::FindingRole;
-use crate::model::harm::Harm;
-use crate::model::result::outcome::EndKind;
-use crate::model::result::problem::Remedy;
-use crate::view_model::Tone;
+use crate::Tone;
+use storescope_advice::{AdvisedStep, Consequence, Problem, StepKind, repeats_uncounted};
+use storescope_language::{FindingText, Language, keys};
+use storescope_model::facts;
+use storescope_model::finding::FindingRole;
+use storescope_model::harm::Harm;
+use storescope_model::result::outcome::EndKind;
+use storescope_model::result::problem::Remedy;
 
 /// A cell names this many harms, the most serious first.
 const MAX_HARMS: usize = 2;

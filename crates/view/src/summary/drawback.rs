@@ -1,10 +1,10 @@
 //! Says why a plan ranks below the advised one, where the number of lost messages does not show it.
 
 use super::SummaryContext;
-use crate::facts;
-use crate::language::{Sentence, keys};
-use crate::model::harm::Harm;
-use crate::model::result::plan::Plan;
+use storescope_language::{Sentence, keys};
+use storescope_model::facts;
+use storescope_model::harm::Harm;
+use storescope_model::result::plan::Plan;
 
 /// Returns the most serious way in which `plan` is worse than the advised plan, or `None` if `plan`
 /// loses more messages anyway.

@@ -2,10 +2,10 @@
 
 use super::headline::repeats_in_headline;
 use super::{SummaryContext, join_sentences};
-use crate::advice::{Headline, Ledger, WaitReason};
-use crate::facts;
-use crate::language::{Sentence, keys};
-use crate::model::harm::Harm;
+use storescope_advice::{Headline, Ledger, WaitReason};
+use storescope_language::{Sentence, keys};
+use storescope_model::facts;
+use storescope_model::harm::Harm;
 
 pub(super) fn describe(context: &SummaryContext<'_>) -> Option<Sentence> {
     let diagnosis = context.diagnosis;

@@ -1,13 +1,13 @@
 //! Says in one line what happened: how the broker stopped, how much recovery scans, where the log
 //! ends, and what is rebuilt and truncated.
 
-use crate::facts;
-use crate::language::{Language, Sentence, keys};
-use crate::model::effect::Cure;
-use crate::model::ids::RuleRole;
-use crate::model::replay::trace::Mark;
-use crate::model::result::outcome::EndKind;
-use crate::model::{Fact, Facts, Outcome};
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::effect::Cure;
+use storescope_model::facts;
+use storescope_model::ids::RuleRole;
+use storescope_model::replay::trace::Mark;
+use storescope_model::result::outcome::EndKind;
+use storescope_model::{Fact, Facts, Outcome};
 
 /// Returns how the broker stopped and what its recovery will do, or `None` if recovery could not be
 /// simulated.

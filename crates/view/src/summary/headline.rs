@@ -2,18 +2,20 @@
 
 use super::cause::prevents_skips;
 use super::{SummaryContext, uncounted};
-use crate::advice::{AdvisedStep, AllClear, Headline, Ledger, Objection, RepairEffect, WaitReason};
-use crate::facts;
-use crate::language::{FindingText, Sentence, keys};
-use crate::model::Finding;
-use crate::model::harm::Harm;
-use crate::model::result::advice::AdvisedAction;
-use crate::model::result::losses::LossCount;
-use crate::model::result::outcome::EndKind;
-use crate::model::result::plan::Plan;
-use crate::model::result::problem::{CauseKind, Problem};
-use crate::view_model::Tone;
-use crate::view_model::results::verdict::unchecked_parts;
+use crate::Tone;
+use crate::results::verdict::unchecked_parts;
+use storescope_advice::{
+    AdvisedStep, AllClear, Headline, Ledger, Objection, RepairEffect, WaitReason,
+};
+use storescope_language::{FindingText, Sentence, keys};
+use storescope_model::Finding;
+use storescope_model::facts;
+use storescope_model::harm::Harm;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::losses::LossCount;
+use storescope_model::result::outcome::EndKind;
+use storescope_model::result::plan::Plan;
+use storescope_model::result::problem::{CauseKind, Problem};
 
 /// Returns the colour and the first line of a summary.
 pub(super) fn headline(context: &SummaryContext<'_>) -> (Tone, Sentence) {

@@ -10,23 +10,23 @@ use super::{
     Diagnosed, Invocation, Summary, SummaryContext, basis, further_costs, store_placeholders,
     summarise, uncounted,
 };
-use crate::advice::{
+use std::slice;
+use storescope_advice::{
     AdvisedStep, Consequence, Headline, Objection, Problem, RepairEffect, StepKind, WaitReason,
 };
-use crate::facts;
-use crate::language::{FindingText, Language, Sentence, keys};
-use crate::model::effect::{ClaimSubject, Effect};
-use crate::model::finding::{Finding, FindingRole};
-use crate::model::harm::Harm;
-use crate::model::ids;
-use crate::model::result::advice::AdvisedAction;
-use crate::model::result::outcome::EndKind;
-use crate::model::result::plan::Plan;
-use crate::model::result::problem::{Origin, Remedy, hidden_losses};
-use std::slice;
+use storescope_language::{FindingText, Language, Sentence, keys};
+use storescope_model::effect::{ClaimSubject, Effect};
+use storescope_model::facts;
+use storescope_model::finding::{Finding, FindingRole};
+use storescope_model::harm::Harm;
+use storescope_model::ids;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::outcome::EndKind;
+use storescope_model::result::plan::Plan;
+use storescope_model::result::problem::{Origin, Remedy, hidden_losses};
 
 /// The opening of a report.
-pub(crate) struct Incident {
+pub struct Incident {
     pub cause: Sentence,
     pub harm: Sentence,
     pub remedy: Sentence,

@@ -1,9 +1,9 @@
 //! The shell commands of the advice.
 
-use crate::language::escape::shell_word;
-use crate::model::result::basis::Subject;
 use std::collections::BTreeSet;
 use std::fmt;
+use storescope_language::escape::shell_word;
+use storescope_model::result::basis::Subject;
 
 /// The option with which a command answers for the store after its repair.
 pub(super) const AFTER_REPAIR: &str = "--after-repair";

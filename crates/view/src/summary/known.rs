@@ -2,14 +2,14 @@
 
 use super::headline::unread_files;
 use super::{Diagnosed, Invocation, Summary, SummaryContext};
-use crate::advice::{Headline, Objection};
-use crate::facts;
-use crate::language::{Language, Sentence, keys};
-use crate::model::effect::Cure;
-use crate::model::replay::trace::Mark;
-use crate::model::result::outcome::EndKind;
-use crate::model::result::problem::Problem;
-use crate::view_model::Tone;
+use crate::Tone;
+use storescope_advice::{Headline, Objection};
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::effect::Cure;
+use storescope_model::facts;
+use storescope_model::replay::trace::Mark;
+use storescope_model::result::outcome::EndKind;
+use storescope_model::result::problem::Problem;
 
 impl Diagnosed<'_> {
     /// Words the headline for an input without `config/`, which perhaps `lacks_more`.

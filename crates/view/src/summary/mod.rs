@@ -29,30 +29,30 @@ mod uncounted;
 mod warnings;
 
 pub use answer::Choice;
-pub(crate) use answer::{Answer, OpenQuestion, OtherAnswer};
+pub use answer::{Answer, OpenQuestion, OtherAnswer};
 pub use basis::{role_label, stated_premises};
 pub use conditions::plan_conditions;
 pub use consequence::consequence;
-pub(crate) use consequence::startup_result;
+pub use consequence::startup_result;
 pub use cost_labels::CostLabels;
-pub(crate) use incident::Incident;
+pub use incident::Incident;
 pub use invocation::{Invocation, ShellCommand};
 pub use placeholders::{describe_placeholders, store_placeholders};
 pub use problems::ListedCause;
-pub(crate) use step::steps_for_findings;
+pub use step::steps_for_findings;
 pub use step::{DescribedStep, step};
 
 use super::Tone;
 use super::common::broker_terms::broker_specific_text_key;
 use super::diagram::pin::Pin;
-use crate::advice::{AdvisedStep, Diagnosis, Ledger, Problem};
-use crate::facts;
-use crate::language::{FindingText, Language, Sentence, keys};
-use crate::model::effect::Cure;
-use crate::model::result::advice::{AdvisedAction, StatedStep};
-use crate::model::result::losses::LossCount;
-use crate::model::result::plan::Plan;
-use crate::model::{Fact, Facts, Finding, Outcome, ids};
+use storescope_advice::{AdvisedStep, Diagnosis, Ledger, Problem};
+use storescope_language::{FindingText, Language, Sentence, keys};
+use storescope_model::effect::Cure;
+use storescope_model::facts;
+use storescope_model::result::advice::{AdvisedAction, StatedStep};
+use storescope_model::result::losses::LossCount;
+use storescope_model::result::plan::Plan;
+use storescope_model::{Fact, Facts, Finding, Outcome, ids};
 
 /// The localized result of an assessment, in the order in which it is shown.
 #[derive(Clone, Debug, PartialEq)]
@@ -366,7 +366,7 @@ fn summarise(
     }
 }
 
-/// Diagnoses and words a result that comes without an [`Analysis`](crate::Analysis). `plans` are
+/// Diagnoses and words a result that comes without an [`Analysis`](storescope_engine::Analysis). `plans` are
 /// `None` if the store has not been assessed. See [`Diagnosed::summary`].
 pub fn summary(
     outcome: &Outcome,
@@ -390,7 +390,7 @@ pub fn summary_with_commands(
     })
 }
 
-/// Diagnoses a result that comes without an [`Analysis`](crate::Analysis), and passes it to `view`.
+/// Diagnoses a result that comes without an [`Analysis`](storescope_engine::Analysis), and passes it to `view`.
 pub(crate) fn with_diagnosis<T>(
     outcome: &Outcome,
     plans: Option<&[Plan]>,

@@ -1,10 +1,10 @@
 //! Lists the names of groups, queues and files in a sentence.
 
-use crate::facts;
-use crate::language::{Language, Sentence, keys};
-use crate::model::{Fact, Finding};
-use crate::view_model::common::name_list::first_names;
+use crate::common::name_list::first_names;
 use std::collections::BTreeSet;
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::facts;
+use storescope_model::{Fact, Finding};
 
 /// A list of up to this many names is complete.
 const MAX_NAMES: usize = 8;

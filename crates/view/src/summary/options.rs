@@ -3,13 +3,13 @@
 
 use super::drawback::drawback;
 use super::{PlanComparisonRow, SummaryContext};
-use crate::facts;
-use crate::language::{Sentence, keys};
-use crate::model::edit::Edit;
-use crate::model::result::advice::AdvisedAction;
-use crate::model::result::plan::Plan;
-use crate::view_model::results::losses::permanently_lost_other_records;
-use crate::view_model::results::plans::describe_faster_startup;
+use crate::results::losses::permanently_lost_other_records;
+use crate::results::plans::describe_faster_startup;
+use storescope_language::{Sentence, keys};
+use storescope_model::edit::Edit;
+use storescope_model::facts;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::plan::Plan;
 
 /// Returns one row for each plan, or none if there is only one plan.
 pub(super) fn plan_comparison_rows(context: &SummaryContext<'_>) -> Vec<PlanComparisonRow> {

@@ -2,14 +2,14 @@
 //! today.
 
 use super::{Summary, amount};
-use crate::facts;
-use crate::language::{Language, keys};
-use crate::model::Outcome;
-use crate::model::result::advice::AdvisedAction;
-use crate::model::result::outcome::EndKind;
-use crate::model::result::plan::Plan;
-use crate::view_model::Tone;
-use crate::view_model::common::broker_terms::broker_specific_text_key;
+use crate::Tone;
+use crate::common::broker_terms::broker_specific_text_key;
+use storescope_language::{Language, keys};
+use storescope_model::Outcome;
+use storescope_model::facts;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::outcome::EndKind;
+use storescope_model::result::plan::Plan;
 
 impl Summary {
     /// Says what would have happened at the outcome's startup time, and drops the steps from the

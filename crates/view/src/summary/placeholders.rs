@@ -1,10 +1,10 @@
 //! What a command has in place of the paths of a store, where those are unknown.
 
 use super::Invocation;
-use crate::facts;
-use crate::language::{Language, Sentence, keys};
-use crate::model::Finding;
-use crate::model::finding::FindingRole;
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::Finding;
+use storescope_model::facts;
+use storescope_model::finding::FindingRole;
 
 /// A count in a capsule is not to be trusted with the length of a command.
 const MAX_DIRECTORIES: i64 = 256;

@@ -6,22 +6,22 @@ use super::cost_labels::{CostLabels, cost_labels, uncertain_costs};
 use super::names::{list_names, mentions, same_applies_to, subject_of};
 use super::sites::{is_retention, site_of};
 use super::{SummaryContext, join_sentences};
-use crate::advice::Consequence;
-use crate::decode::num::long_of;
-use crate::facts;
-use crate::language::{Language, Sentence, keys, numbers};
-use crate::model::effect::Cure;
-use crate::model::finding::FindingRole;
-use crate::model::harm::Harm;
-use crate::model::replay::lane::is_internal_topic;
-use crate::model::result::problem::{CauseKind, Cost, Problem, Remedy, total_costs};
-use crate::model::{Facts, Scope};
-use crate::store::StorePath;
-use crate::view_model::common::name_list::join_names;
-use crate::view_model::diagram::pin::{LeastLoss, Pin};
-use crate::view_model::results::losses::topic_label;
+use crate::common::name_list::join_names;
+use crate::diagram::pin::{LeastLoss, Pin};
+use crate::results::losses::topic_label;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
+use storescope_advice::Consequence;
+use storescope_bytes::decode::num::long_of;
+use storescope_bytes::store::StorePath;
+use storescope_language::{Language, Sentence, keys, numbers};
+use storescope_model::effect::Cure;
+use storescope_model::facts;
+use storescope_model::finding::FindingRole;
+use storescope_model::harm::Harm;
+use storescope_model::replay::lane::is_internal_topic;
+use storescope_model::result::problem::{CauseKind, Cost, Problem, Remedy, total_costs};
+use storescope_model::{Facts, Scope};
 
 /// This many faults of the logs have an entry of their own. The others share one.
 const MAX_FAULTS: usize = 4;
@@ -35,7 +35,7 @@ pub struct ListedCause {
     pub sentence: Sentence,
     /// Only what is wrong, and where.
     pub brief: Sentence,
-    /// The indexes of its problems among those of the [`crate::Diagnosis`].
+    /// The indexes of its problems among those of the [`storescope_advice::Diagnosis`].
     pub problems: Vec<usize>,
     pub costs: CostLabels,
     /// True if it is what expires only because time has passed.

@@ -4,13 +4,13 @@ use super::invocation::AS_ONLY_COPY;
 use super::names::{first_fact, list_names};
 use super::steps::worded_with_command;
 use super::{DescribedStep, OpenQuestion, OtherAnswer, SummaryContext, step};
-use crate::advice::{AdvisedStep, Assumption, Question};
-use crate::facts;
-use crate::language::{FindingText, keys};
-use crate::model::edit::Edit;
-use crate::model::ids::node_roles;
-use crate::model::result::problem::Remedy;
-use crate::model::{Fact, Finding};
+use storescope_advice::{AdvisedStep, Assumption, Question};
+use storescope_language::{FindingText, keys};
+use storescope_model::edit::Edit;
+use storescope_model::facts;
+use storescope_model::ids::node_roles;
+use storescope_model::result::problem::Remedy;
+use storescope_model::{Fact, Finding};
 
 /// Returns the premises of single steps, which would do harm without them, and then those of the
 /// diagnosis.

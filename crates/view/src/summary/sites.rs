@@ -2,15 +2,15 @@
 
 use super::SummaryContext;
 use super::cost_labels::cost_labels;
-use crate::facts;
-use crate::language::keys;
-use crate::model::Scope;
-use crate::model::effect::FindingRole;
-use crate::model::harm::Harm;
-use crate::model::replay::map::LaneKind;
-use crate::model::result::problem::{CauseKind, Problem};
-use crate::model::{Fact, Location, Outcome, history};
-use crate::view_model::diagram::pin::{Site, SiteKind};
+use crate::diagram::pin::{Site, SiteKind};
+use storescope_language::keys;
+use storescope_model::Scope;
+use storescope_model::effect::FindingRole;
+use storescope_model::facts;
+use storescope_model::harm::Harm;
+use storescope_model::replay::map::LaneKind;
+use storescope_model::result::problem::{CauseKind, Problem};
+use storescope_model::{Fact, Location, Outcome, history};
 
 pub(super) fn site_of(context: &SummaryContext<'_>, problem: &Problem) -> Site {
     let outcome = context.outcome;
@@ -23,7 +23,7 @@ pub(super) fn site_of(context: &SummaryContext<'_>, problem: &Problem) -> Site {
         Scope::Topic { name } | Scope::Queue { name } => Some(name.as_str()),
         Scope::Setting { key } => Some(key.as_str()),
         Scope::File { path } | Scope::Partition { log: path } => Some(path.as_str()),
-        Scope::Group { .. } | Scope::LogRange { .. } | Scope::Bytes { .. } | Scope::Store => None,
+        _ => None,
     };
     let file = place.map(|place| place.file.as_str());
     let names = match problem.scope {

@@ -3,11 +3,11 @@
 use super::commands::{broker_commands, has_command};
 use super::invocation::{AS_ONLY_COPY, ShellCommand};
 use super::names::{name_the_others, subject_of};
-use crate::facts;
-use crate::language::{FindingText, Language, Sentence, keys};
-use crate::model::Finding;
-use crate::model::result::advice::AdvisedAction;
 use std::collections::BTreeSet;
+use storescope_language::{FindingText, Language, Sentence, keys};
+use storescope_model::Finding;
+use storescope_model::facts;
+use storescope_model::result::advice::AdvisedAction;
 
 /// This many findings of one kind get a step of their own. The last step names the others.
 const MAX_STEPS_OF_A_KIND: usize = 3;
@@ -85,7 +85,7 @@ pub fn step(
 
 /// Returns the steps for each kind of the `findings` of several nodes. A command that two nodes
 /// need appears once, and one command covers all partitions of a group.
-pub(crate) fn steps_for_findings(findings: &[&Finding], language: Language) -> Vec<DescribedStep> {
+pub fn steps_for_findings(findings: &[&Finding], language: Language) -> Vec<DescribedStep> {
     let kind_of = |finding: &Finding| {
         let joint = Language::English.find(&FindingText::JointCommand.key(&finding.id));
         joint.map_or_else(|| finding.id.clone(), str::to_owned)

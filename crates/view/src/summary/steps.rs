@@ -4,22 +4,22 @@ use super::invocation::{AFTER_REPAIR, ShellCommand};
 use super::names::list_names;
 use super::step::{step, steps_for_kind};
 use super::{DescribedStep, SummaryContext, join_sentences};
-use crate::advice::{AdvisedStep, Assumption, StepKind};
-use crate::facts;
-use crate::language::escape::shell_word;
-use crate::language::{FindingText, Language, Sentence, keys};
-use crate::model::edit::Edit;
-use crate::model::effect::Cure;
-use crate::model::finding::FindingRole;
-use crate::model::ids::node_roles;
-use crate::model::result::advice::AdvisedAction;
-use crate::model::result::basis::Subject;
-use crate::model::result::plan::Plan;
-use crate::model::result::problem::Remedy;
-use crate::model::{Fact, Facts, Finding, ids};
-use crate::view_model::results::plans;
-use crate::view_model::results::verdict::order_without_plans;
+use crate::results::plans;
+use crate::results::verdict::order_without_plans;
 use std::collections::BTreeSet;
+use storescope_advice::{AdvisedStep, Assumption, StepKind};
+use storescope_language::escape::shell_word;
+use storescope_language::{FindingText, Language, Sentence, keys};
+use storescope_model::edit::Edit;
+use storescope_model::effect::Cure;
+use storescope_model::facts;
+use storescope_model::finding::FindingRole;
+use storescope_model::ids::node_roles;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::basis::Subject;
+use storescope_model::result::plan::Plan;
+use storescope_model::result::problem::Remedy;
+use storescope_model::{Fact, Facts, Finding, ids};
 
 pub(super) fn describe_steps(
     context: &SummaryContext<'_>,

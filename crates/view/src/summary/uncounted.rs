@@ -1,11 +1,11 @@
 //! Words the harms that no count of lost messages includes, such as a missing partition.
 
 use super::SummaryContext;
-use crate::advice::Problem;
-use crate::language::FindingText;
-use crate::model::finding::FindingRole;
-use crate::model::harm::Harm;
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_advice::Problem;
+use storescope_language::FindingText;
+use storescope_model::finding::FindingRole;
+use storescope_model::harm::Harm;
 
 /// Returns the text `kind` for each such harm that `problems` do as it is.
 pub(super) fn of_problems<'p>(

@@ -1,12 +1,12 @@
 //! The warnings and errors that the advice does not answer, each in one short sentence.
 
 use super::{SummaryContext, Warning};
-use crate::language::{FindingText, keys};
-use crate::model::Finding;
-use crate::model::finding::FindingRole;
-use crate::model::harm::Harm;
-use crate::model::result::problem::{Problem, Remedy};
 use std::collections::BTreeSet;
+use storescope_language::{FindingText, keys};
+use storescope_model::Finding;
+use storescope_model::finding::FindingRole;
+use storescope_model::harm::Harm;
+use storescope_model::result::problem::{Problem, Remedy};
 
 /// Returns the warnings without duplicate texts. The first warning of each kind comes before all
 /// repetitions, and each of the two parts is sorted by severity.

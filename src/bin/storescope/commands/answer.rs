@@ -4,9 +4,9 @@
 use crate::args::Args;
 use crate::wrap;
 use std::iter;
-use storescope::facts;
-use storescope::language::{Language, Sentence, keys};
-use storescope::view_model::summary::{DescribedStep, ShellCommand, Summary};
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::facts;
+use storescope_view::summary::{DescribedStep, ShellCommand, Summary};
 use textwrap::core::display_width;
 
 /// Longer lines are hard to read, even where the terminal has room for them.

@@ -14,12 +14,12 @@ use std::ffi::OsStr;
 use std::fs;
 use std::path::Path;
 use std::process::ExitCode;
-use storescope::Analysis;
-use storescope::analysis::{displaced_names_path, names_file_path};
-use storescope::facts;
-use storescope::language::keys;
-use storescope::model::result::outcome::EndKind;
 use storescope::types::SimulationError;
+use storescope_engine::Analysis;
+use storescope_engine::analysis::{displaced_names_path, names_file_path};
+use storescope_language::keys;
+use storescope_model::facts;
+use storescope_model::result::outcome::EndKind;
 
 /// Returns the web page as one HTML file, into which a saved analysis (a capsule) can be embedded.
 /// `build.rs` builds the file.

@@ -6,10 +6,10 @@ use crate::exit::usage_error;
 use crate::input::note_ignored_input;
 use crate::progress::with_read_progress;
 use std::process::ExitCode;
-use storescope::Analysis;
-use storescope::advice::Status;
-use storescope::view_model::summary::edited_notice;
-use storescope::view_model::text;
+use storescope_advice::Status;
+use storescope_engine::Analysis;
+use storescope_view::summary::edited_notice;
+use storescope_view::text;
 
 /// Checks the store and prints the findings together with the advice.
 pub fn run(args: &Args, analysis: Analysis) -> ExitCode {

@@ -7,13 +7,13 @@ use crate::settings_file::is_settings_file;
 use crate::{undo_path, wrap};
 use std::path::Path;
 use std::process::ExitCode;
-use storescope::advice::ClusterDiagnosis;
-use storescope::contents::replicas::ReplicaComparison;
-use storescope::language::{Language, Sentence, keys};
-use storescope::view_model::cluster::advice::json_of;
-use storescope::view_model::cluster::words::{ClusterWords, NODE_PLACEHOLDER};
-use storescope::view_model::compare::replicas;
-use storescope::view_model::summary::{DescribedStep, Invocation};
+use storescope_advice::ClusterDiagnosis;
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::contents::replicas::ReplicaComparison;
+use storescope_view::cluster::advice::json_of;
+use storescope_view::cluster::words::{ClusterWords, NODE_PLACEHOLDER};
+use storescope_view::compare::replicas;
+use storescope_view::summary::{DescribedStep, Invocation};
 use textwrap::core::display_width;
 
 pub struct ClusterScreen<'s> {

@@ -7,17 +7,17 @@ use crate::input::{self, report_unreadable};
 use crate::terminal::{self, EXIT_FAILED};
 use serde_json::{Value as Json, json};
 use std::process::ExitCode;
-use storescope::Analysis;
+use storescope_engine::Analysis;
 
-use storescope::contents::log_pair::LogComparison;
-use storescope::language::Language;
-use storescope::model::edit::Edit;
-use storescope::model::result::difference::{OutcomeDifference, difference};
-use storescope::model::result::outcome::{EndKind, Outcome, SCHEMA};
-use storescope::model::{Step, ids};
+use storescope_language::Language;
+use storescope_model::contents::log_pair::LogComparison;
+use storescope_model::edit::Edit;
+use storescope_model::result::difference::{OutcomeDifference, difference};
+use storescope_model::result::outcome::{EndKind, Outcome, SCHEMA};
+use storescope_model::{Step, ids};
 
-use storescope::view_model::common::steps;
-use storescope::view_model::compare::side_by_side::{self, DivergentStep};
+use storescope_view::common::steps;
+use storescope_view::compare::side_by_side::{self, DivergentStep};
 
 /// Recovers both sides and prints their differences.
 pub fn run(args: &Args) -> ExitCode {

@@ -6,11 +6,11 @@ use crate::input::report_unreadable;
 use crate::terminal::{EXIT_FAILED, queue_note};
 use serde_json::Value;
 use std::process::ExitCode;
-use storescope::Analysis;
-use storescope::model::ids::dump_markers;
-use storescope::model::{Finding, Severity};
-use storescope::store::find::end_of_data;
-use storescope::store::{Store, StorePath};
+use storescope_bytes::store::find::end_of_data;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_engine::Analysis;
+use storescope_model::ids::dump_markers;
+use storescope_model::{Finding, Severity};
 
 /// Prints every message of the store as one line of JSON.
 pub fn run(args: &Args, analysis: Analysis) -> ExitCode {

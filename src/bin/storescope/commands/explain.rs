@@ -9,13 +9,13 @@ use std::fs::File;
 use std::io::{self, IsTerminal, Read};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
-use storescope::facts;
-use storescope::input::{ExplainedInput, SUPPORTED};
-use storescope::language::keys;
-use storescope::model::Severity;
-use storescope::server_log::explain::LogExplanation;
-use storescope::store::{Store, StorePath};
-use storescope::view_model::explained_log;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_engine::input::{ExplainedInput, SUPPORTED};
+use storescope_language::keys;
+use storescope_model::Severity;
+use storescope_model::facts;
+use storescope_model::server_log::explain::LogExplanation;
+use storescope_view::explained_log;
 
 /// The file name that events get for the lines of a pipe.
 const STREAM_NAME: &str = "input.log";

@@ -6,15 +6,15 @@ use crate::exported_set::{ExportedLine, ExportedSet};
 use crate::progress::{with_read_progress, with_streaming_progress};
 use crate::terminal::queue_note;
 use std::process::ExitCode;
-use storescope::Analysis;
-use storescope::broker::salvage::{ExportSelection, ExportSummary};
-use storescope::facts;
-use storescope::language::keys;
-use storescope::model::Outcome;
-use storescope::model::result::advice::AdvisedAction;
 use storescope::types::SimulationError;
-use storescope::view_model::browse::message_filter;
-use storescope::view_model::results::export;
+use storescope_engine::Analysis;
+use storescope_language::keys;
+use storescope_model::Outcome;
+use storescope_model::broker::salvage::{ExportSelection, ExportSummary};
+use storescope_model::facts;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_view::browse::message_filter;
+use storescope_view::results::export;
 
 /// Prints the selected messages. The status is 1 if some of them could not be exported, and 2 if
 /// `--lost` was given for a store that the broker cannot load.

@@ -7,15 +7,15 @@ use crate::exit::{EXIT_OK, fail, usage_error};
 use crate::progress::with_streaming_progress;
 use crate::terminal::{ResultWriter, queue_note};
 use std::process::ExitCode;
-use storescope::Analysis;
-use storescope::advice::Status;
-use storescope::language::Language;
-use storescope::model::Outcome;
-use storescope::model::result::losses::Loss;
-use storescope::model::result::plan::LossTotals;
-use storescope::report::loss_export::{ExportFormat, spreadsheet_row};
-use storescope::view_model::results::losses;
-use storescope::view_model::summary::edited_notice;
+use storescope_advice::Status;
+use storescope_engine::Analysis;
+use storescope_language::Language;
+use storescope_model::Outcome;
+use storescope_model::result::losses::Loss;
+use storescope_model::result::plan::LossTotals;
+use storescope_view::report::loss_export::{ExportFormat, spreadsheet_row};
+use storescope_view::results::losses;
+use storescope_view::summary::edited_notice;
 
 /// Prints the lost messages as text, JSON or CSV.
 pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {

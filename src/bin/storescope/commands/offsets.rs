@@ -11,17 +11,17 @@ use crate::progress::with_read_progress;
 use crate::terminal::queue_note;
 use std::path::Path;
 use std::process::ExitCode;
-use storescope::Analysis;
-use storescope::contents::node_pair::NodePairComparison;
-use storescope::contents::replicas::ReplicaComparison;
-use storescope::contents::rows::Explanation;
-use storescope::model::Outcome;
-use storescope::model::Severity;
 use storescope::types::Store;
+use storescope_engine::Analysis;
+use storescope_model::Outcome;
+use storescope_model::Severity;
+use storescope_model::contents::node_pair::NodePairComparison;
+use storescope_model::contents::replicas::ReplicaComparison;
+use storescope_model::contents::rows::Explanation;
 
-use storescope::view_model::compare::nodes;
-use storescope::view_model::results::consumer_offsets;
-use storescope::view_model::text;
+use storescope_view::compare::nodes;
+use storescope_view::results::consumer_offsets;
+use storescope_view::text;
 
 /// Prints the consumer offsets of one store.
 pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {

@@ -8,22 +8,22 @@ use crate::progress::with_read_progress;
 use crate::terminal::queue_note;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
-use storescope::Analysis;
-use storescope::broker::repaired_copy::CopyLayout;
-use storescope::facts;
-use storescope::language::{Language, Sentence, keys};
-use storescope::model::result::advice::{Advice, AdvisedAction};
-use storescope::model::result::effects::StartupSideEffects;
-use storescope::model::result::losses::LossCount;
-use storescope::model::result::outcome::Outcome;
-use storescope::model::result::plan::{ExpectedPlanResult, Plan};
-use storescope::report::script;
 use storescope::types::OpenedStore;
+use storescope_engine::Analysis;
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::broker::repaired_copy::CopyLayout;
+use storescope_model::facts;
+use storescope_model::result::advice::{Advice, AdvisedAction};
+use storescope_model::result::effects::StartupSideEffects;
+use storescope_model::result::losses::LossCount;
+use storescope_model::result::outcome::Outcome;
+use storescope_model::result::plan::{ExpectedPlanResult, Plan};
+use storescope_view::report::script;
 
-use storescope::store::find::end_of_data;
-use storescope::store::{ReadError, Store};
-use storescope::view_model::results::{plans as plan_text, startup_time};
-use storescope::view_model::summary::{Diagnosed, Summary, edited_notice, plan_conditions};
+use storescope_bytes::store::find::end_of_data;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_view::results::{plans as plan_text, startup_time};
+use storescope_view::summary::{Diagnosed, Summary, edited_notice, plan_conditions};
 
 /// Prints the repair plans as text or JSON, or one plan as a shell script.
 pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {

@@ -7,11 +7,12 @@ use crate::args::Args;
 use crate::input;
 use crate::progress::{show_progress_at_once, with_read_progress};
 use crate::terminal::print_stderr_line;
-use storescope::analysis::nodes::{compare_quickly, read_all};
-use storescope::cluster::peer::{Peer, Result};
-use storescope::language::{Sentence, keys};
-use storescope::view_model::summary::Invocation;
-use storescope::{Analysis, facts};
+use storescope_engine::Analysis;
+use storescope_engine::analysis::nodes::{compare_quickly, read_all};
+use storescope_engine::cluster::peer::{Peer, Result};
+use storescope_language::{Sentence, keys};
+use storescope_model::facts;
+use storescope_view::summary::Invocation;
 
 /// Prints the quick headline of a store, unless the complete one needs no further file.
 pub fn show_for_store(args: &Args, analysis: &Analysis) {

@@ -7,9 +7,9 @@ use crate::input::note_ignored_input;
 use crate::progress::with_read_progress;
 use crate::terminal::{self, EXIT_FAILED, print_error};
 use std::process::ExitCode;
-use storescope::Analysis;
-use storescope::view_model::results::preview;
-use storescope::view_model::text;
+use storescope_engine::Analysis;
+use storescope_view::results::preview;
+use storescope_view::text;
 
 /// Simulates the next startup and prints its summary, or the full outcome with `--verbose` or
 /// `--json`.

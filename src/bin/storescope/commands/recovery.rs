@@ -7,14 +7,14 @@ use crate::input::note_ignored_input;
 use crate::progress::with_read_progress;
 use crate::terminal::{EXIT_FAILED, print_error, queue_note};
 use std::process::ExitCode;
-use storescope::Analysis;
-use storescope::language::{Language, keys};
-use storescope::model::Severity;
-use storescope::model::result::advice::AdvisedAction;
-use storescope::model::result::outcome::{EndKind, Outcome};
-use storescope::model::result::plan::Plan;
-use storescope::view_model::summary::summary;
-use storescope::view_model::text;
+use storescope_engine::Analysis;
+use storescope_language::{Language, keys};
+use storescope_model::Severity;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::outcome::{EndKind, Outcome};
+use storescope_model::result::plan::Plan;
+use storescope_view::summary::summary;
+use storescope_view::text;
 
 /// Simulates recovery, queues a note for anything that makes the result incomplete, and then runs
 /// `command` on the result. If the store is unreadable, this prints why and fails instead.

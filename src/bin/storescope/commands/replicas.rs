@@ -11,11 +11,11 @@ use crate::progress::with_read_progress;
 use crate::{failed_reads, input};
 use std::process::ExitCode;
 use std::slice;
-use storescope::Analysis;
-use storescope::advice::Status;
-use storescope::analysis::nodes::{compare_remaining_peers, open_nodes_and_summaries};
-use storescope::cluster::peer::{InProcess, Peer, Saved};
-use storescope::contents::replicas::ReplicaComparison;
+use storescope_advice::Status;
+use storescope_engine::Analysis;
+use storescope_engine::analysis::nodes::{compare_remaining_peers, open_nodes_and_summaries};
+use storescope_engine::cluster::peer::{InProcess, Peer, Saved};
+use storescope_model::contents::replicas::ReplicaComparison;
 
 /// Prints what is wrong with the cluster, what that costs, and what to do.
 pub fn run(args: &Args) -> ExitCode {

@@ -12,12 +12,12 @@ use crate::progress::with_read_progress;
 use crate::terminal::{EXIT_FAILED, print_error, queue_note, withdraw_note};
 use std::path::Path;
 use std::process::ExitCode;
-use storescope::Analysis;
-use storescope::advice::Status;
-use storescope::contents::replicas::ReplicaComparison;
-use storescope::model::result::outcome::EndKind;
-use storescope::report::{self, Format, ReportOptions};
 use storescope::types::SimulationError;
+use storescope_advice::Status;
+use storescope_engine::Analysis;
+use storescope_model::contents::replicas::ReplicaComparison;
+use storescope_model::result::outcome::EndKind;
+use storescope_view::report::{self, Format, ReportOptions};
 
 /// Writes the report of one store, or of the nodes in one folder. Unlike `args`, the `typed`
 /// arguments lack the settings of the store that was opened.

@@ -4,17 +4,15 @@ use super::answer::Layout;
 use crate::args::Args;
 use crate::wrap;
 use std::collections::BTreeSet;
-use storescope::Analysis;
-use storescope::decode::num::long_of;
-use storescope::facts;
-use storescope::language::{keys, numbers};
-use storescope::model::Outcome;
-use storescope::model::result::advice::AdvisedAction;
-use storescope::model::result::outcome::EndKind;
-use storescope::view_model::summary::happened::shutdown_and_recovery;
-use storescope::view_model::summary::{
-    DescribedStep, Invocation, Summary, Warning, edited_notice, step,
-};
+use storescope_bytes::decode::num::long_of;
+use storescope_engine::Analysis;
+use storescope_language::{keys, numbers};
+use storescope_model::Outcome;
+use storescope_model::facts;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::outcome::EndKind;
+use storescope_view::summary::happened::shutdown_and_recovery;
+use storescope_view::summary::{DescribedStep, Invocation, Summary, Warning, edited_notice, step};
 use textwrap::core::display_width;
 
 /// Further warnings are only counted.

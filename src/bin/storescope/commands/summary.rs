@@ -7,9 +7,9 @@ use crate::output_file::ensure_outside_stores;
 use crate::progress::with_read_progress;
 use crate::terminal::queue_note;
 use std::process::ExitCode;
-use storescope::analysis::nodes::NodeSummary;
-use storescope::facts;
-use storescope::language::keys;
+use storescope_engine::analysis::nodes::NodeSummary;
+use storescope_language::keys;
+use storescope_model::facts;
 
 pub fn run(args: &Args) -> ExitCode {
     match summarize(args) {

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 use std::{env, fs, io};
-use storescope::broker::BrokerUnixUser;
+use storescope_model::broker::BrokerUnixUser;
 
 const OPTION: &str = "-Duser.home=";
 

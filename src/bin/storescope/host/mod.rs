@@ -5,9 +5,9 @@ mod logs;
 
 use crate::settings_file::{SettingsFile, file_names};
 use std::path::{Path, PathBuf};
-use storescope::broker::RecoveryOptions;
-use storescope::store::host::{DirectoryRole, Host, HostDirectory};
-use storescope::store::{Store, disk};
+use storescope_bytes::store::host::{DirectoryRole, Host, HostDirectory};
+use storescope_bytes::store::{Store, disk};
+use storescope_model::broker::RecoveryOptions;
 use walkdir::WalkDir;
 
 /// What the command that is about to start the broker shows.

@@ -13,11 +13,11 @@ use std::io;
 use std::process::{Child, Stdio};
 use std::thread;
 use std::time::{Duration, Instant};
-use storescope::cluster::peer::{Peer, Reply, Request, Result, garbled};
-use storescope::contents::rows::Explanation;
-use storescope::facts;
-use storescope::language::{Language, keys};
-use storescope::model::{Fact, Progress};
+use storescope_engine::cluster::peer::{Peer, Reply, Request, Result, garbled};
+use storescope_language::{Language, keys};
+use storescope_model::contents::rows::Explanation;
+use storescope_model::facts;
+use storescope_model::{Fact, Progress};
 
 /// The text of EACCES. The program on a node does not translate it.
 const DENIED: &str = "Permission denied";

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::Duration;
-use storescope::cluster::peer::{Reply, Request};
+use storescope_engine::cluster::peer::{Reply, Request};
 
 /// The program on a node first prints a line with this word and [`PROTOCOL`].
 pub const GREETING: &str = "storescope-node ";

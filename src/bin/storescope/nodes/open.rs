@@ -6,14 +6,15 @@ use crate::settings_file::is_settings_file;
 use crate::{clock, failed_reads, flags, input, marks};
 use std::ffi::OsString;
 use std::path::Path;
-use storescope::advice::UnseenCause;
-use storescope::analysis::ClusterNode;
-use storescope::analysis::nodes::{NodeSummary, read_summaries};
-use storescope::cluster::peer::{self, Detail, Reply, Request, Saved};
-use storescope::contents::rows::Explanation;
-use storescope::model::{Fact, Progress};
-use storescope::view_model::compare::nodes::explain_why_not_comparable;
-use storescope::{Analysis, facts};
+use storescope_advice::UnseenCause;
+use storescope_engine::Analysis;
+use storescope_engine::analysis::ClusterNode;
+use storescope_engine::analysis::nodes::{NodeSummary, read_summaries};
+use storescope_engine::cluster::peer::{self, Detail, Reply, Request, Saved};
+use storescope_model::contents::rows::Explanation;
+use storescope_model::facts;
+use storescope_model::{Fact, Progress};
+use storescope_view::compare::nodes::explain_why_not_comparable;
 
 /// Returns the options that every node gets.
 pub fn shared_options(args: &Args) -> Vec<String> {

@@ -6,8 +6,8 @@ use crate::clock::BOOT_ID;
 use sha2::{Digest, Sha256};
 use std::fs::{self, Metadata};
 use std::path::Path;
-use storescope::decode::hex;
-use storescope::store::Store;
+use storescope_bytes::decode::hex;
+use storescope_bytes::store::Store;
 
 /// Returns `None` unless the store is in a folder of this host.
 pub fn of_store(store: &Store) -> Option<String> {

@@ -18,7 +18,7 @@ use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
 use std::thread;
 use std::time::{Duration, Instant};
-use storescope::model::Progress;
+use storescope_model::Progress;
 
 const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(500);
 const MAX_BYTES: usize = 512 << 20;

@@ -22,7 +22,7 @@ use super::exit::{fail, usage_error};
 use super::terminal;
 use nodes::ServedNodes;
 use std::process::ExitCode;
-use storescope::broker::RecoveryOptions;
+use storescope_model::broker::RecoveryOptions;
 
 pub use worker_process::serve_requests;
 
@@ -79,5 +79,5 @@ fn initial_url_fragment(nodes: &ServedNodes) -> String {
 fn random_token() -> std::io::Result<String> {
     let mut bytes = [0; 16];
     getrandom::fill(&mut bytes)?;
-    Ok(storescope::decode::hex(&bytes))
+    Ok(storescope_bytes::decode::hex(&bytes))
 }

@@ -10,9 +10,9 @@ use crate::settings_file::is_settings_file;
 use crate::{input, terminal};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use storescope::view_model::cluster::nodes::{Node, NodePlace, ServedCluster};
-use storescope::view_model::compare::nodes::SERVED_STORE_SUFFIX;
-use storescope::view_model::navigation::route::{Route, StoreSource, View};
+use storescope_view::cluster::nodes::{Node, NodePlace, ServedCluster};
+use storescope_view::compare::nodes::SERVED_STORE_SUFFIX;
+use storescope_view::navigation::route::{Route, StoreSource, View};
 
 /// A store on this host, which the page reads through worker processes.
 pub struct ServedStore {

@@ -10,11 +10,11 @@ use std::io::{self, Read, Write};
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::rc::Rc;
-use storescope::Analysis;
-use storescope::protocol::{Request, Response};
-use storescope::store::Store;
-use storescope::store::host::Host;
-use storescope::worker::{RequestHandler, WorkerHost};
+use storescope_bytes::store::Store;
+use storescope_bytes::store::host::Host;
+use storescope_engine::Analysis;
+use storescope_engine::worker::{RequestHandler, WorkerHost};
+use storescope_view::protocol::{Request, Response};
 
 /// Gives a worker process the host settings of `--conf`, as JSON. They name paths on this host, so
 /// they are not in the page's address with the other options.

@@ -14,13 +14,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, Metadata};
 use std::ops::Range;
 use std::path::Path;
-use storescope::facts;
-use storescope::language::keys;
-use storescope::store::ReadAt;
-use storescope::store::spliced::{FileSlice, SplicedFile};
+use storescope_bytes::store::ReadAt;
+use storescope_bytes::store::spliced::{FileSlice, SplicedFile};
+use storescope_language::keys;
+use storescope_model::facts;
 
 /// One step of a plan, with a path on this host. It has the meaning of the
-/// [`storescope::model::edit::Edit`] of the same name.
+/// [`storescope_model::edit::Edit`] of the same name.
 #[derive(Clone, Debug)]
 pub enum Step {
     Delete(RelativePath),

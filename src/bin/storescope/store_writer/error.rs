@@ -2,9 +2,9 @@
 
 use std::path::Path;
 use std::{fmt, io};
-use storescope::facts;
-use storescope::language::{Language, Sentence, keys};
-use storescope::model::{Fact, Facts};
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::facts;
+use storescope_model::{Fact, Facts};
 
 pub type Result<T> = std::result::Result<T, Error>;
 

@@ -2,8 +2,8 @@
 
 use super::path::RelativePath;
 use std::rc::Rc;
-use storescope::analysis::PathUse;
-use storescope::store::StorePath;
+use storescope_bytes::store::StorePath;
+use storescope_engine::analysis::PathUse;
 
 #[derive(Clone)]
 pub struct FileUse {

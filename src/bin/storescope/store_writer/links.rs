@@ -12,8 +12,8 @@ use super::error::{Error, IoResultExt, Result, shown};
 use super::path::RelativePath;
 use std::collections::BTreeSet;
 use std::path::PathBuf;
-use storescope::facts;
-use storescope::language::keys;
+use storescope_language::keys;
+use storescope_model::facts;
 
 /// A symbolic link through which a repair writes.
 #[derive(Clone, Debug, PartialEq, Eq)]

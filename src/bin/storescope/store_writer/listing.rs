@@ -9,8 +9,8 @@ use super::path::RelativePath;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::Path;
-use storescope::language::keys;
-use storescope::store::disk::current_metadata;
+use storescope_bytes::store::disk::current_metadata;
+use storescope_language::keys;
 use walkdir::{DirEntry, WalkDir};
 
 /// What a listing knows about one path.

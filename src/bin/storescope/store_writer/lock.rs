@@ -14,7 +14,7 @@ use super::path::RelativePath;
 use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
-use storescope::language::keys;
+use storescope_language::keys;
 
 #[derive(Clone, Copy, PartialEq)]
 enum LockMode {

@@ -13,7 +13,7 @@ use super::preflight::ensure_folder_writable;
 use crate::marks::{EQUAL, INTERRUPTED, Mark, RepairKind};
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
-use storescope::language::keys;
+use storescope_language::keys;
 
 fn directories(location: &StoreLocation) -> impl Iterator<Item = (&RelativePath, PathBuf)> {
     let all = location.file_use.directories.iter();

@@ -9,8 +9,8 @@ use serde::{Deserialize, Serialize};
 use std::ffi::OsStr;
 use std::fmt;
 use std::path::{Component, Path, PathBuf};
-use storescope::language::keys;
-use storescope::store::StorePath;
+use storescope_bytes::store::StorePath;
+use storescope_language::keys;
 
 const ESCAPED: &AsciiSet = &CONTROLS.add(b'%');
 /// The folder that `fsck` keeps at the top of a volume. No broker uses it, and only root can read

@@ -6,8 +6,8 @@ use super::disk::open_for_writing;
 use super::error::{Error, IoResultExt, Result, shown};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use storescope::facts;
-use storescope::language::keys;
+use storescope_language::keys;
+use storescope_model::facts;
 
 /// The space that files will take on each file system, less the space that is released first.
 #[derive(Default)]

@@ -4,7 +4,7 @@ use super::disk::{Disk, Operation};
 use super::error::{Error, Result};
 use crate::output_file::folder_of;
 use std::path::Path;
-use storescope::store::spliced::FileSlice;
+use storescope_bytes::store::spliced::FileSlice;
 
 /// Creates a folder that only this user can open, and ordinary ones above it.
 pub fn create_folder(disk: &mut dyn Disk, folder: &Path) -> Result<()> {

@@ -10,7 +10,7 @@ use super::path::RelativePath;
 use super::undo_file::Manifest;
 use std::collections::BTreeMap;
 use std::fs;
-use storescope::language::keys;
+use storescope_language::keys;
 
 /// The brokers' checkpoints and offset tables are smaller than this.
 const MAX_FILE_BYTES: u64 = 1 << 20;

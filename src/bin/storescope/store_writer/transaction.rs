@@ -31,7 +31,7 @@ use crate::output_file::folder_of;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
-use storescope::language::keys;
+use storescope_language::keys;
 
 /// A repair that has not begun.
 pub struct Repair<'a> {

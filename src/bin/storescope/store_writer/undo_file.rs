@@ -27,11 +27,11 @@ use std::io::{self, BufWriter, Write};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
-use storescope::analysis::PathUse;
-use storescope::facts;
-use storescope::language::keys;
-use storescope::store::spliced::SplicedFile;
-use storescope::store::{ReadAt, StorePath};
+use storescope_bytes::store::spliced::SplicedFile;
+use storescope_bytes::store::{ReadAt, StorePath};
+use storescope_engine::analysis::PathUse;
+use storescope_language::keys;
+use storescope_model::facts;
 
 const FORMAT: &str = "storescope-undo";
 /// The version changes only if an older release would misread the file.

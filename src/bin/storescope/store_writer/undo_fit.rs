@@ -11,8 +11,8 @@ use super::transition::Transition;
 use super::undo_file::UndoFile;
 use crate::marks;
 use std::collections::BTreeSet;
-use storescope::facts;
-use storescope::language::keys;
+use storescope_language::keys;
+use storescope_model::facts;
 
 /// What to do with the repair of an undo file.
 #[derive(Clone, Copy, PartialEq, Eq)]

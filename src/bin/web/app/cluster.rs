@@ -3,17 +3,17 @@
 use super::input::{self, InputFiles};
 use super::state::PtrEqRc;
 use std::rc::Rc;
-use storescope::broker::RecoveryOptions;
-use storescope::contents::replicas::ReplicaComparison;
-use storescope::contents::rows::Explanation;
-use storescope::facts;
-use storescope::language::Language;
-use storescope::protocol::StoreSummary;
-use storescope::view_model::cluster::nodes::{Node, NodePlace, ServedCluster, route_to_all_nodes};
-use storescope::view_model::cluster::summary::cluster_summary;
-use storescope::view_model::cluster::words::invocation_for_copies;
-use storescope::view_model::navigation::route::Route;
-use storescope::view_model::summary::{Invocation, Summary};
+use storescope_language::Language;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::contents::replicas::ReplicaComparison;
+use storescope_model::contents::rows::Explanation;
+use storescope_model::facts;
+use storescope_view::cluster::nodes::{Node, NodePlace, ServedCluster, route_to_all_nodes};
+use storescope_view::cluster::summary::cluster_summary;
+use storescope_view::cluster::words::invocation_for_copies;
+use storescope_view::navigation::route::Route;
+use storescope_view::protocol::StoreSummary;
+use storescope_view::summary::{Invocation, Summary};
 
 #[derive(Clone)]
 pub struct Cluster {

@@ -1,7 +1,7 @@
 //! Keeps the current [`Route`] in the browser's address bar and history.
 
 use gloo::events::EventListener;
-use storescope::view_model::navigation::route::Route;
+use storescope_view::navigation::route::Route;
 use wasm_bindgen::JsValue;
 use web_sys::{History, Window};
 use yew::Callback;

@@ -1,5 +1,5 @@
 //! The application. [`App`] passes each event to the [`Router`], the [`Loader`] or its dispatcher
-//! of queries. The views render what `storescope::view_model` computes.
+//! of queries. The views render what `storescope_view` computes.
 //!
 //! Workers read the files. Nothing here may run for long, so that the page stays responsive.
 
@@ -35,14 +35,14 @@ use query_sender::{ComparisonWorkerCommand, ComparisonWorkerHandle, QueryWithRep
 use routing::Router;
 use state::{FailureCause, LoadStage, LoadedStore, PtrEqRc, RepairedStore, Screen};
 use std::rc::Rc;
-use storescope::broker::RecoveryOptions;
-use storescope::contents::replicas::ReplicaComparison;
-use storescope::contents::rows::Explanation;
-use storescope::language::Language;
-use storescope::model::result::preview::StartupPreview;
-use storescope::view_model::cluster::nodes::NodePlace;
-use storescope::view_model::navigation::drops::DropAction;
-use storescope::view_model::navigation::route::{Navigation, Route, StoreSource, StoreState, View};
+use storescope_language::Language;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::contents::replicas::ReplicaComparison;
+use storescope_model::contents::rows::Explanation;
+use storescope_model::result::preview::StartupPreview;
+use storescope_view::cluster::nodes::NodePlace;
+use storescope_view::navigation::drops::DropAction;
+use storescope_view::navigation::route::{Navigation, Route, StoreSource, StoreState, View};
 use views::course::CourseView;
 use views::lab::designs::BrokerDesignComparisonView;
 use views::shell::inventory::FileActions;

@@ -5,7 +5,7 @@
 
 use gloo::timers::callback::Timeout;
 use std::cell::Cell;
-use storescope::protocol::{Request, Response};
+use storescope_view::protocol::{Request, Response};
 
 thread_local! {
     static COUNT: Cell<usize> = const { Cell::new(0) };

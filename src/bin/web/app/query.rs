@@ -3,41 +3,41 @@
 //! On the wire, a query is a [`Question`] and a reply is an [`Answer`]. This module is the only
 //! place that pairs their variants.
 
-use storescope::broker::salvage::{ExportSelection, ExportSummary};
-use storescope::broker::{LogRecordSpan, RecoveryOptions};
-use storescope::contents::InspectedBytes;
-use storescope::contents::consumer_offsets::ConsumerOffsets;
-use storescope::contents::filter::Filter;
-use storescope::contents::log_records::{LogSlice, LogWindow, TopicTotals, WindowRequest};
-use storescope::contents::loss_map::LossMap;
-use storescope::contents::loss_table::{LossFilter, LostRows, LostTopic};
-use storescope::contents::node_pair::NodePairComparison;
-use storescope::contents::replicas::ReplicaComparison;
-use storescope::contents::rows::{
+use storescope_bytes::store::find::SearchResult;
+use storescope_bytes::store::{ReadError, StorePath};
+use storescope_language::Language;
+use storescope_model::broker::salvage::{ExportSelection, ExportSummary};
+use storescope_model::broker::{LogRecordSpan, RecoveryOptions};
+use storescope_model::contents::InspectedBytes;
+use storescope_model::contents::consumer_offsets::ConsumerOffsets;
+use storescope_model::contents::filter::Filter;
+use storescope_model::contents::log_records::{LogSlice, LogWindow, TopicTotals, WindowRequest};
+use storescope_model::contents::loss_map::LossMap;
+use storescope_model::contents::loss_table::{LossFilter, LostRows, LostTopic};
+use storescope_model::contents::node_pair::NodePairComparison;
+use storescope_model::contents::replicas::ReplicaComparison;
+use storescope_model::contents::rows::{
     EntryRow, Explanation, FetchRequest, FetchResponse, KeyQuery, KeyQueryResult, MessageDetails,
     MessageRow, PullRequest, PullResponse, QueueOrIndexEntryList,
 };
-use storescope::course;
-use storescope::lab::{OutcomeSummary, WhatIf};
-use storescope::language::Language;
-use storescope::model::edit::Edit;
-use storescope::model::lab_action::PowerLossRisk;
-use storescope::model::replay::map::LaneKind;
-use storescope::model::replay::sub_steps::{SubStepRange, SubSteps};
-use storescope::model::replay::trace::StoreSnapshotPoint;
-use storescope::model::result::check_report::CheckReport;
-use storescope::model::result::plan::{ExpectedPlanResult, Plan, Repair};
-use storescope::model::versions::matrix::TestedRelease;
-use storescope::model::{Location, Step};
-use storescope::protocol::{Answer, Question, SearchProgress};
-use storescope::report::loss_export::ExportFormat;
-use storescope::report::script::Script;
-use storescope::report::{Figure, ReportOptions};
-use storescope::server_log::ServerLogCheck;
-use storescope::store::find::SearchResult;
-use storescope::store::{ReadError, StorePath};
-use storescope::view_model::compare::side_by_side::RecoveryComparison;
-use storescope::view_model::results::overview::Overview;
+use storescope_model::edit::Edit;
+use storescope_model::lab_action::PowerLossRisk;
+use storescope_model::replay::map::LaneKind;
+use storescope_model::replay::sub_steps::{SubStepRange, SubSteps};
+use storescope_model::replay::trace::StoreSnapshotPoint;
+use storescope_model::result::check_report::CheckReport;
+use storescope_model::result::plan::{ExpectedPlanResult, Plan, Repair};
+use storescope_model::server_log::ServerLogCheck;
+use storescope_model::versions::matrix::TestedRelease;
+use storescope_model::what_if::{OutcomeSummary, WhatIf};
+use storescope_model::{Location, Step};
+use storescope_view::compare::side_by_side::RecoveryComparison;
+use storescope_view::course;
+use storescope_view::protocol::{Answer, Question, SearchProgress};
+use storescope_view::report::loss_export::ExportFormat;
+use storescope_view::report::script::Script;
+use storescope_view::report::{Figure, ReportOptions};
+use storescope_view::results::overview::Overview;
 
 /// A query for a worker. Each query is sent as a [`Question`] variant, and the documentation of
 /// that variant explains what it asks for.

@@ -11,10 +11,10 @@ use super::workers::{WorkerRole, Workers};
 use super::{App, AppMsg};
 use gloo::timers::callback::Timeout;
 use std::collections::BTreeMap;
-use storescope::language::Language;
-use storescope::model::Progress;
-use storescope::model::result::plan::Plan;
-use storescope::protocol::{Answer, Question, Response};
+use storescope_language::Language;
+use storescope_model::Progress;
+use storescope_model::result::plan::Plan;
+use storescope_view::protocol::{Answer, Question, Response};
 use yew::Callback;
 use yew::html::Scope;
 

@@ -1,7 +1,7 @@
 //! Passes typed queries from the views to the application, which routes them to the workers.
 
 use super::query::{AfterRepair, Query};
-use storescope::protocol::{Answer, Question};
+use storescope_view::protocol::{Answer, Question};
 use yew::Callback;
 
 /// Sends queries about the open store.

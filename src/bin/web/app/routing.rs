@@ -2,8 +2,8 @@
 
 use super::history;
 use gloo::timers::callback::Timeout;
-use storescope::broker::RecoveryOptions;
-use storescope::view_model::navigation::route::{Route, StoreSource, View};
+use storescope_model::broker::RecoveryOptions;
+use storescope_view::navigation::route::{Route, StoreSource, View};
 
 /// Browsers limit the rate of history changes, and dragging a slider causes many.
 const ADDRESS_BAR_DELAY_MS: u32 = 250;

@@ -14,8 +14,8 @@ use gloo::timers::callback::Timeout;
 use js_sys::Array;
 use std::cell::RefCell;
 use std::rc::Rc;
-use storescope::broker::RecoveryOptions;
-use storescope::protocol::{
+use storescope_model::broker::RecoveryOptions;
+use storescope_view::protocol::{
     BUILD, CHUNK_ITEMS, OutcomeChunk, OutcomeDetail, Request, Response, TrailingZeroOffsets,
 };
 use wasm_bindgen::prelude::*;

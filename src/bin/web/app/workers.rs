@@ -9,9 +9,9 @@ use super::input::InputFiles;
 use super::state::{LoadedStore, PtrEqRc};
 use super::worker_link::{WorkerConnection, WorkerEvent};
 use std::rc::Rc;
-use storescope::broker::RecoveryOptions;
-use storescope::model::replay::trace::StoreSnapshotPoint;
-use storescope::protocol::{OutcomeDetail, Question, Request, TrailingZeroOffsets};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::replay::trace::StoreSnapshotPoint;
+use storescope_view::protocol::{OutcomeDetail, Question, Request, TrailingZeroOffsets};
 use yew::Callback;
 
 /// Identifies one of the workers by its job.

@@ -10,8 +10,8 @@ use js_sys::{Array, Uint8Array};
 use std::cell::{OnceCell, RefCell};
 use std::ops::Range;
 use std::rc::Rc;
-use storescope::store::stripes::{ScanTask, StripeResults};
-use storescope::store::{ReadAt, ReadError};
+use storescope_bytes::store::stripes::{ScanTask, StripeResults};
+use storescope_bytes::store::{ReadAt, ReadError};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Blob, File, FileReaderSync};
 

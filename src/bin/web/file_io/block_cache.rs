@@ -12,7 +12,7 @@
 
 use std::collections::{HashMap, VecDeque};
 use std::ops::Range;
-use storescope::store::find::is_zeros;
+use storescope_bytes::store::find::is_zeros;
 
 /// The cache size, chosen to fit the small files of 2,000 partitions. They must all fit, because an
 /// archive stores its folders in any order and each folder is read several times.

@@ -1,7 +1,7 @@
 //! A scanner that validates nothing, so that the worker pool for parallel scans can also be used
 //! for plain read-ahead.
 
-use storescope::store::stripes::{RecordScanner, ScanBuffer, ScanProgress};
+use storescope_bytes::store::stripes::{RecordScanner, ScanBuffer, ScanProgress};
 
 /// Accepts every byte of a stripe (one worker's part of a file) and copies it to the output.
 pub struct PassThroughScanner;

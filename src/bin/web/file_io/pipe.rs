@@ -5,7 +5,7 @@
 //! padded to a multiple of 8 bytes.
 
 use js_sys::{Atomics, Int32Array, Uint8Array};
-use storescope::store::stripes::VerifiedRecordRange;
+use storescope_bytes::store::stripes::VerifiedRecordRange;
 
 /// One end of the pipe. The sender and the receiver use the same type.
 pub struct SharedMemoryPipe {

@@ -10,7 +10,7 @@ use std::collections::VecDeque;
 use std::ops::Range;
 use std::rc::Rc;
 use std::sync::Arc;
-use storescope::store::stripes::{ScanTask, StripeResults, VerifiedRecordRange};
+use storescope_bytes::store::stripes::{ScanTask, StripeResults, VerifiedRecordRange};
 use web_sys::Blob;
 
 /// The preferred read size, small enough that the bytes are still in the CPU cache when they are

@@ -13,10 +13,10 @@ use js_sys::{Array, Function, Int32Array, Object, Reflect, SharedArrayBuffer, Ui
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::sync::Arc;
-use storescope::input;
-use storescope::store::stripes::{
+use storescope_bytes::store::stripes::{
     RecordScanner, ScanTask, StripeResults, StripeScanState, VerifiedRecordRange,
 };
+use storescope_engine::input;
 use wasm_bindgen::prelude::*;
 use web_sys::{Blob, Worker};
 

@@ -1,7 +1,7 @@
 //! Fetches the application's own files on demand.
 
 use crate::js;
-use storescope::language::{Language, fetched};
+use storescope_language::{Language, fetched};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Response, Window};

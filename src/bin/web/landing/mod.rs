@@ -19,8 +19,8 @@ pub mod sentence;
 use drag_drop::DroppedOrPickedFiles;
 use preferences::Theme;
 use samples::Sample;
-use storescope::facts;
-use storescope::language::{Language, keys};
+use storescope_language::{Language, keys};
+use storescope_model::facts;
 use web_sys::Element;
 use yew::prelude::*;
 

@@ -1,7 +1,7 @@
 //! Buttons that open the browser's file dialog, for a folder and for files.
 
 use super::drag_drop::DroppedOrPickedFiles;
-use storescope::language::{Language, keys};
+use storescope_language::{Language, keys};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;

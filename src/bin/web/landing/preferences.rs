@@ -1,7 +1,7 @@
 //! Saves the user's language, theme and finished lessons in local storage. The browser's settings
 //! are the defaults.
 
-use storescope::language::Language;
+use storescope_language::Language;
 use web_sys::{Element, Storage};
 
 /// The colour scheme of the page.

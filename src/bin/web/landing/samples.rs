@@ -3,7 +3,7 @@
 use super::fetch::{await_promise, fetch_asset};
 use crate::js;
 use serde::Deserialize;
-use storescope::course::essay::lesson_order;
+use storescope_view::course::essay::lesson_order;
 use wasm_bindgen::JsValue;
 
 /// A row of `samples/index.json`.

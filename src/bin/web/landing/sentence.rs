@@ -1,6 +1,6 @@
 //! Renders a localized sentence as HTML.
 
-use storescope::language::{Sentence, TextStyle};
+use storescope_language::{Sentence, TextStyle};
 use yew::prelude::*;
 
 /// Renders each span as plain, bold or monospace text. A rounded value gets its exact value as a

@@ -291,7 +291,7 @@ fn every_release_that_was_run_can_be_chosen_and_shows_its_cases() -> Result<()> 
     browser.show("releases")?;
     browser.click("#tested-versions summary")?;
     let shown = browser.text("#matrix")?;
-    let written = std::fs::read_to_string(root().join("docs/releases/rocketmq.tsv"))?;
+    let written = std::fs::read_to_string(root().join("crates/rocketmq/releases.tsv"))?;
     let line = written.lines().find(|line| line.starts_with("4.9.4"));
     assert!(shown.contains(line.ok_or("4.9.4 has no line")?), "{shown}");
     let untested = shown

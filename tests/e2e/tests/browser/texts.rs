@@ -1,11 +1,11 @@
-//! Looks up the page's texts by key in `src/language/texts/`, so that the tests do not depend on
+//! Looks up the page's texts by key in `crates/texts/data/`, so that the tests do not depend on
 //! their wording.
 
 use std::{fs, path::Path, sync::LazyLock};
 use toml::Table;
 
 static TEXTS: LazyLock<Table> = LazyLock::new(|| {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../src/language/texts");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../crates/texts/data");
     let list = |folder| fs::read_dir(folder).unwrap().map(|it| it.unwrap().path());
     list(folder)
         .flat_map(list)

@@ -256,7 +256,7 @@ fn measure_large_stores(storescope: &Path) -> Result<()> {
 /// Returns the longest part of an English text about the result that has no slot or markup, by
 /// which the text can be recognised in the output.
 fn longest_literal(key: &str) -> Result<String> {
-    let file = workspace::root().join("src/language/texts/page/result.toml");
+    let file = workspace::root().join("crates/texts/data/page/result.toml");
     let texts: toml::Table = toml::from_str(&fs::read_to_string(file)?)?;
     let template = texts.get(key).and_then(|text| text.get("en")?.as_str());
     let template = template.ok_or_else(|| format!("there is no text {key}"))?;

@@ -1,4 +1,4 @@
-//! The test results of a broker's releases. Each has a line in `docs/releases/BROKER.tsv`, which
+//! The test results of a broker's releases. Each has a line in `crates/BROKER/releases.tsv`, which
 //! the page shows.
 
 use crate::{Result, oracle::Broker, workspace};

@@ -22,7 +22,7 @@ mod streams;
 mod tar;
 mod zip;
 
-pub(crate) use split::join_split_archives;
+pub use split::join_split_archives;
 
 use super::{ReadAt, ReadError, Store, StorePath, TEMP_FILE, TempFileFactory};
 use crate::decode::num::{u64_of, usize_of};
@@ -245,7 +245,7 @@ pub fn open(
 
 /// Like [`open`] with the default limits. Decompressed data beyond the memory limit goes to a
 /// temporary file, if the platform has one.
-pub(crate) fn open_with_disk_spill(
+pub fn open_with_disk_spill(
     name: &str,
     file: Rc<dyn ReadAt>,
     progress: &mut dyn FnMut(u64, u64),

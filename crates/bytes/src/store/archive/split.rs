@@ -12,7 +12,7 @@ const FIRST_SUFFIXES: [&str; 7] = ["aaa", "aa", "0000", "000", "001", "00", "01"
 /// Replaces the parts of each split archive with one file. A missing part is reported as damage
 /// when the archive is read. Parts whose names do not show an archive, such as `xaa`, are
 /// recognised by their content, but only if the input `lacks_store`.
-pub(crate) fn join_split_archives(store: &mut Store, lacks_store: &dyn Fn(&Store) -> bool) {
+pub fn join_split_archives(store: &mut Store, lacks_store: &dyn Fn(&Store) -> bool) {
     let mut archives: Vec<_> = store
         .files()
         .filter_map(|(path, _)| SplitArchive::by_name(path))

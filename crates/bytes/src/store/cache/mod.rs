@@ -44,7 +44,7 @@ const SCAN_CAPACITY_BYTES: u64 = if TEMP_FILE.is_some() {
 /// The remaining cache memory, in bytes, that the files of one store share. Nothing is evicted:
 /// every recovery reads the files in the same order, so eviction would drop each byte before its
 /// next use.
-pub(crate) struct MemoryBudget(Cell<u64>);
+pub struct MemoryBudget(Cell<u64>);
 
 impl MemoryBudget {
     pub fn new(bytes: u64) -> Self {
@@ -77,7 +77,7 @@ struct SharedCacheState {
 }
 
 /// The read cache of one opened store.
-pub(crate) struct Cache {
+pub struct Cache {
     shared: Rc<SharedCacheState>,
     /// The cached files, in path order.
     files: Vec<(StorePath, Rc<CachedFile>)>,

@@ -8,7 +8,7 @@ use walkdir::WalkDir;
 
 /// Returns the links, the special files and the unreadable entries at or below `folder`. A store
 /// that was not opened from a disk has none.
-pub(crate) fn entries_with_hidden_content(store: &Store, folder: &StorePath) -> Vec<StorePath> {
+pub fn entries_with_hidden_content(store: &Store, folder: &StorePath) -> Vec<StorePath> {
     let mut hidden = Vec::new();
     for root in host_directories(store) {
         let Ok(top) = to_host_path(root, folder) else {

@@ -44,7 +44,7 @@ impl Host {
 }
 
 /// Lists `paths`, which must be [those of `host`](Host::is_at), like [`open_directories`].
-pub(crate) fn open_host(
+pub fn open_host(
     host: &Host,
     paths: &[PathBuf],
     nearby: NearbyFiles,

@@ -6,8 +6,8 @@ mod hidden_content;
 mod host;
 
 pub use directories::{common_folder, open_directories, open_top_level};
-pub(crate) use hidden_content::entries_with_hidden_content;
-pub(crate) use host::open_host;
+pub use hidden_content::entries_with_hidden_content;
+pub use host::open_host;
 
 use super::stripes::{ScanTask, ScanThreadPool, StripeResults};
 use super::{DiskUsage, ReadAt, ReadError, ScratchFile, Store, StorePath};

@@ -40,7 +40,7 @@ pub trait RecordScanner: Send + Sync {
     fn scan_records(&self, buffer: ScanBuffer<'_>, output: &mut Vec<u8>) -> ScanProgress;
 
     /// Serializes the scanner, so that a web worker can rebuild it with
-    /// [`crate::input::deserialize_scanner`].
+    /// [`storescope_engine::input::deserialize_scanner`].
     fn serialize_for_worker(&self) -> String;
 
     /// Returns true if the output for a record depends only on that record's bytes. The scan then
@@ -183,7 +183,7 @@ impl ParallelScan {
 
     /// Returns the verified records whose range includes `at`, which need not be the start of one
     /// of them. `at` must not decrease between calls.
-    pub(crate) fn range_around(&mut self, at: u64) -> Option<VerifiedRecordRange> {
+    pub fn range_around(&mut self, at: u64) -> Option<VerifiedRecordRange> {
         while self.0.next_if(|stretch| stretch.stop <= at).is_some() {}
         self.0.next_if(|stretch| stretch.start <= at)
     }

@@ -9,24 +9,24 @@ use super::index_file::{self, IndexFileKind};
 use super::walk::{
     SegmentFile, list_segment_files, none_if_thrown, records_with_locations, requested_release,
 };
-use crate::broker::RecoveryOptions;
-use crate::contents::rows::{
+use crate::format::index::{OFFSET_ENTRY, TIME_ENTRY};
+use crate::format::layout;
+use crate::format::record::Record;
+use crate::release::ReleaseBehavior;
+use crate::startup::batches::{BatchReader, LocatedBatchHeader};
+use crate::startup::index::{MappedIndex, MappedIndexKind, log_position_of_entry};
+use crate::startup::segment::look_up::find_batch_for_offset;
+use storescope_bytes::decode::num::u64_of;
+use storescope_bytes::store::overlay::Overlay;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::contents::rows::{
     Explanation, FetchFrom, FetchRequest, FetchResponse, FetchStep, RecoveredLogState, RowFate,
     TargetMessage,
 };
-use crate::decode::num::u64_of;
-use crate::facts;
-use crate::kafka::format::index::{OFFSET_ENTRY, TIME_ENTRY};
-use crate::kafka::format::layout;
-use crate::kafka::format::record::Record;
-use crate::kafka::release::ReleaseBehavior;
-use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
-use crate::kafka::startup::index::{MappedIndex, MappedIndexKind, log_position_of_entry};
-use crate::kafka::startup::segment::look_up::find_batch_for_offset;
-use crate::model::replay::trace::StoreSnapshotPoint;
-use crate::model::{Facts, Location};
-use crate::store::overlay::Overlay;
-use crate::store::{ReadError, Store, StorePath};
+use storescope_model::facts;
+use storescope_model::replay::trace::StoreSnapshotPoint;
+use storescope_model::{Facts, Location};
 
 /// The maximum number of skipped batches that are listed individually.
 const MAX_LISTED_BATCHES: usize = 24;

@@ -21,27 +21,25 @@ use super::encoding::{
     BatchStamp, config_record, no_op_record, producer_ids_record, registration_record,
 };
 use super::lost_topics::{FolderEvidence, StoredTopic, has_all_partitions};
-use crate::broker::RecoveryOptions;
-use crate::decode::num::{pos_of, u64_of, usize_of};
-use crate::kafka::analysis::intact_batches::for_each_intact_batch;
-use crate::kafka::analysis::offset_evidence::intact_batch_at;
-use crate::kafka::format::batch::HEADER;
-use crate::kafka::format::layout::{self, DirSuffix};
-use crate::kafka::ids;
-use crate::kafka::open::bootstrap;
-use crate::kafka::open::cluster::read_node_id;
-use crate::kafka::open::cluster_image::ClusterImage;
-use crate::kafka::open::replicas::NodeReplicationState;
-use crate::kafka::release::SegmentReadMode;
-use crate::kafka::repairs::filler::{
-    LENGTH, MissingBatchRange, length_field, overwrite_at, update_crc,
-};
-use crate::kafka::repairs::segments::{self, SegmentRepairs};
-use crate::kafka::startup::batches::BatchReader;
-use crate::model::edit::{self, Edit};
-use crate::model::result::plan::Repair;
-use crate::store::{ReadError, Store, StorePath};
+use crate::analysis::intact_batches::for_each_intact_batch;
+use crate::analysis::offset_evidence::intact_batch_at;
+use crate::format::batch::HEADER;
+use crate::format::layout::{self, DirSuffix};
+use crate::ids;
+use crate::open::bootstrap;
+use crate::open::cluster::read_node_id;
+use crate::open::cluster_image::ClusterImage;
+use crate::open::replicas::NodeReplicationState;
+use crate::release::SegmentReadMode;
+use crate::repairs::filler::{LENGTH, MissingBatchRange, length_field, overwrite_at, update_crc};
+use crate::repairs::segments::{self, SegmentRepairs};
+use crate::startup::batches::BatchReader;
 use std::ops::Range;
+use storescope_bytes::decode::num::{pos_of, u64_of, usize_of};
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::edit::{self, Edit};
+use storescope_model::result::plan::Repair;
 
 const NO_OP_BATCH_BYTES: u64 = 72;
 /// The largest batch that KRaft accepts (`KafkaRaftClient.MAX_BATCH_SIZE_BYTES`).

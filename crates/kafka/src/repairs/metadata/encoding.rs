@@ -1,11 +1,11 @@
 //! Encodes the records of the metadata log, and their batches.
 
-use crate::decode::num::u64_of;
-use crate::kafka::format::metadata_record::{FILLER_MARK, FILLER_TAG};
-use crate::kafka::format::record::Record;
-use crate::kafka::open::cluster_image::ClusterImage;
-use crate::kafka::startup::batches::LocatedBatchHeader;
-use crate::kafka::writing::batch::{BatchHeaderFields, encode_batch};
+use crate::format::metadata_record::{FILLER_MARK, FILLER_TAG};
+use crate::format::record::Record;
+use crate::open::cluster_image::ClusterImage;
+use crate::startup::batches::LocatedBatchHeader;
+use crate::writing::batch::{BatchHeaderFields, encode_batch};
+use storescope_bytes::decode::num::u64_of;
 
 /// The resource type of a topic in a `ConfigRecord`.
 const TOPIC_RESOURCE: u8 = 2;
@@ -245,7 +245,7 @@ const FEATURE_LEVEL: u8 = 12;
 const PRODUCER_IDS: u8 = 15;
 const NO_OP: u8 = 20;
 
-/// Writes version 0 of a metadata record. [`crate::kafka::format::metadata_record`] lists the
+/// Writes version 0 of a metadata record. [`crate::format::metadata_record`] lists the
 /// fields.
 struct MetadataEncoder(Vec<u8>);
 

@@ -2,21 +2,21 @@
 //! them again.
 
 use super::encoding::{config_record, partition_record, topic_record};
-use crate::broker::RecoveryOptions;
-use crate::kafka::analysis::intact_batches::for_each_intact_batch;
-use crate::kafka::analysis::retention::compacted_topics;
-use crate::kafka::analysis::tiered::tiered_topics;
-use crate::kafka::format::batch::NO_PRODUCER_ID;
-use crate::kafka::format::checkpoint;
-use crate::kafka::format::layout::{self, DirSuffix};
-use crate::kafka::history::read_topic_id;
-use crate::kafka::open::host::has_unused_directory;
-use crate::kafka::open::leader_epochs::read_leader_epochs;
-use crate::kafka::open::missing_directories::missing_directories_finding;
-use crate::kafka::options::REMOTE_STORAGE;
-use crate::kafka::topics::{self, Setting};
-use crate::store::{ReadError, Store, StorePath};
+use crate::analysis::intact_batches::for_each_intact_batch;
+use crate::analysis::retention::compacted_topics;
+use crate::analysis::tiered::tiered_topics;
+use crate::format::batch::NO_PRODUCER_ID;
+use crate::format::checkpoint;
+use crate::format::layout::{self, DirSuffix};
+use crate::history::read_topic_id;
+use crate::open::host::has_unused_directory;
+use crate::open::leader_epochs::read_leader_epochs;
+use crate::open::missing_directories::missing_directories_finding;
+use crate::options::REMOTE_STORAGE;
+use crate::topics::{self, Setting};
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::RecoveryOptions;
 
 /// A Java consumer fetches nothing from a leader whose epoch is below one that it has seen or
 /// committed. The files lack the epochs of elections that this node did not win.

@@ -22,11 +22,11 @@ pub(crate) use damage::count_records_in_lost_tail;
 pub(crate) use rebuild::{rebuild_notes, rebuild_of_only_copy};
 pub(crate) use znodes::znode_script;
 
-use crate::broker::RecoveryOptions;
-use crate::kafka::open::replicas::NodeReplicationState;
-use crate::kafka::release::SegmentReadMode;
-use crate::model::result::plan::Repair;
-use crate::store::{ReadError, Store};
+use crate::open::replicas::NodeReplicationState;
+use crate::release::SegmentReadMode;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::result::plan::Repair;
 
 /// Returns a repair of a metadata log that is damaged, or that itself shows that it is the only
 /// copy and has lost its topics.

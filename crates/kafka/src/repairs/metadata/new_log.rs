@@ -2,18 +2,18 @@
 //! the metadata directory, and the beginning of its log.
 
 use super::encoding::{BatchStamp, ControlRecord, metadata_version_record};
-use crate::broker::RecoveryOptions;
-use crate::kafka::analysis::metadata::releases_needed_for;
-use crate::kafka::format::{checkpoint, layout, metadata_record, schema};
-use crate::kafka::open::bootstrap;
-use crate::kafka::open::cluster::{cluster_id_of_partitions, read_node_id, read_property};
-use crate::kafka::open::cluster_image::ClusterImage;
-use crate::kafka::open::directories::metadata_directory;
-use crate::kafka::open::replicas::{ControllerEndpoint, standalone_endpoint};
-use crate::kafka::options::file::split_list;
-use crate::kafka::release::Release;
-use crate::model::edit::Edit;
-use crate::store::{ReadError, Store, StorePath};
+use crate::analysis::metadata::releases_needed_for;
+use crate::format::{checkpoint, layout, metadata_record, schema};
+use crate::open::bootstrap;
+use crate::open::cluster::{cluster_id_of_partitions, read_node_id, read_property};
+use crate::open::cluster_image::ClusterImage;
+use crate::open::directories::metadata_directory;
+use crate::open::replicas::{ControllerEndpoint, standalone_endpoint};
+use crate::options::file::split_list;
+use crate::release::Release;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::edit::Edit;
 
 // A node exits on a `metadata.version` that it does not know, and no tool lowers one. A directory
 // that states none therefore gets the lowest level that its settings allow.

@@ -4,19 +4,19 @@
 //! names, which clients create just by asking for them.
 
 use super::lost_topics::{FolderEvidence, StoredTopic};
-use crate::decode::hex;
-use crate::kafka::analysis::intact_batches::for_each_intact_batch;
-use crate::kafka::format::checkpoint;
-use crate::kafka::format::layout::{self, DirSuffix};
-use crate::kafka::history::first_base_offset;
-use crate::kafka::open::cluster_image::ClusterImage;
-use crate::kafka::open::directories::{CHECKPOINTS, read_offset_checkpoint};
-use crate::kafka::open::leader_epochs::read_leader_epochs;
-use crate::kafka::topics;
-use crate::model::edit::Edit;
-use crate::store::{ReadError, Store, StorePath};
+use crate::analysis::intact_batches::for_each_intact_batch;
+use crate::format::checkpoint;
+use crate::format::layout::{self, DirSuffix};
+use crate::history::first_base_offset;
+use crate::open::cluster_image::ClusterImage;
+use crate::open::directories::{CHECKPOINTS, read_offset_checkpoint};
+use crate::open::leader_epochs::read_leader_epochs;
+use crate::topics;
 use std::collections::{BTreeMap, BTreeSet};
 use std::slice;
+use storescope_bytes::decode::hex;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::edit::Edit;
 
 /// The topics that a rebuild changes.
 #[derive(Default)]

@@ -4,15 +4,15 @@
 //! `ProducerIdBlockZNode`, `ClusterIdZNode`).
 
 use super::lost_topics::{FolderEvidence, StoredTopic};
-use crate::broker::RecoveryOptions;
-use crate::kafka::format::layout::DirSuffix;
-use crate::kafka::open::cluster::{cluster_id_of_partitions, is_zookeeper_directory, read_node_id};
-use crate::kafka::open::host::has_unused_directory;
-use crate::kafka::open::missing_directories::missing_directories_finding;
-use crate::kafka::options::file::{PROVIDED, ZOOKEEPER};
-use crate::store::{ReadError, Store};
+use crate::format::layout::DirSuffix;
+use crate::open::cluster::{cluster_id_of_partitions, is_zookeeper_directory, read_node_id};
+use crate::open::host::has_unused_directory;
+use crate::open::missing_directories::missing_directories_finding;
+use crate::options::file::{PROVIDED, ZOOKEEPER};
 use serde_json::{Map, json};
 use std::collections::BTreeSet;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::broker::RecoveryOptions;
 
 const TEMPLATE: &str = include_str!("znodes.sh");
 

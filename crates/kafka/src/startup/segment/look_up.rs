@@ -1,13 +1,13 @@
 //! Finds an offset in a segment: first in the offset index, and then by scanning batches.
 
 use super::LogSegment;
-use crate::kafka::release::ReleaseBehavior;
-use crate::kafka::startup::batches::{BatchReader, LocatedBatchHeader};
-use crate::kafka::startup::index::log_position_of_entry;
-use crate::kafka::startup::parallel_crc::VerifiedBatches;
-use crate::kafka::startup::{StartupContext, StartupResult, fatal_exception_at};
-use crate::store::StorePath;
+use crate::release::ReleaseBehavior;
+use crate::startup::batches::{BatchReader, LocatedBatchHeader};
+use crate::startup::index::log_position_of_entry;
+use crate::startup::parallel_crc::VerifiedBatches;
+use crate::startup::{StartupContext, StartupResult, fatal_exception_at};
 use std::ops::Range;
+use storescope_bytes::store::StorePath;
 
 impl LogSegment {
     /// Returns the first batch whose last offset is at or above `offset` (`translateOffset`).

@@ -9,20 +9,20 @@ use super::epochs::LeaderEpochs;
 use super::index::{LazyIndex, MappedIndexKind, TxnIndex, log_position_of_entry, relative_offset};
 use super::producers::{CompletedTxn, ProducerState};
 use super::{BrokerException, StartupContext, StartupResult};
-use crate::decode::num::long_of;
-use crate::facts;
-use crate::kafka::format::batch::{NO_LEADER_EPOCH, NO_PRODUCER_ID};
-use crate::kafka::format::layout;
-use crate::kafka::options::SegmentConfig;
-use crate::kafka::release::{IndexMmapTiming, OffsetIndexMode};
-use crate::kafka::rules;
-use crate::model::Location;
-use crate::model::replay::trace::Change;
-use crate::store::StorePath;
-use crate::store::find::end_of_data;
-use crate::store::overlay::FileNo;
+use crate::format::batch::{NO_LEADER_EPOCH, NO_PRODUCER_ID};
+use crate::format::layout;
+use crate::options::SegmentConfig;
+use crate::release::{IndexMmapTiming, OffsetIndexMode};
+use crate::rules;
 use resume::PrefixHistory;
 use std::collections::BTreeMap;
+use storescope_bytes::decode::num::long_of;
+use storescope_bytes::store::StorePath;
+use storescope_bytes::store::find::end_of_data;
+use storescope_bytes::store::overlay::FileNo;
+use storescope_model::Location;
+use storescope_model::facts;
+use storescope_model::replay::trace::Change;
 
 /// The segments of a log, by base offset. Boxing saves memory, because a B-tree node reserves space
 /// for eleven values and most partitions have only one segment.

@@ -9,22 +9,22 @@
 //! transaction. The rest of the segment is recovered batch by batch.
 
 use super::{LogSegment, RecoveryCursor, ValidBatchTotals, restore_leader_epoch};
-use crate::decode::num::u64_of;
-use crate::kafka::format::batch::{NO_LEADER_EPOCH, NO_PRODUCER_ID};
-use crate::kafka::options::SegmentConfig;
-use crate::kafka::release::OffsetIndexMode;
-use crate::kafka::rules;
-use crate::kafka::startup::batches::{BatchReader, JAVA_INT_MAX, LocatedBatchHeader};
-use crate::kafka::startup::epochs::LeaderEpochs;
-use crate::kafka::startup::index::SavedEntries;
-use crate::kafka::startup::producers::{BATCHES_KEPT, ProducerState};
-use crate::kafka::startup::{StartupContext, StartupResult};
-use crate::store::cache::MemoryBudget;
-use crate::store::same_bytes::{have_same_origin, have_same_prefix};
-use crate::store::{ReadAt, ReadError, StorePath};
+use crate::format::batch::{NO_LEADER_EPOCH, NO_PRODUCER_ID};
+use crate::options::SegmentConfig;
+use crate::release::OffsetIndexMode;
+use crate::rules;
+use crate::startup::batches::{BatchReader, JAVA_INT_MAX, LocatedBatchHeader};
+use crate::startup::epochs::LeaderEpochs;
+use crate::startup::index::SavedEntries;
+use crate::startup::producers::{BATCHES_KEPT, ProducerState};
+use crate::startup::{StartupContext, StartupResult};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
+use storescope_bytes::decode::num::u64_of;
+use storescope_bytes::store::cache::MemoryBudget;
+use storescope_bytes::store::same_bytes::{have_same_origin, have_same_prefix};
+use storescope_bytes::store::{ReadAt, ReadError, StorePath};
 
 /// A prefix is worth saving if it spares later recoveries this many more bytes.
 const MIN_GAIN_BYTES: u64 = 64 << 10;

@@ -1,18 +1,17 @@
 //! The [`StoreAnalyzer`] trait.
 
 use super::StoreDetector;
+use crate::Progress;
 use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult, advisor, salvage};
 use crate::contents::consumer_offsets::ConsumerOffsets;
-use crate::model::Progress;
-use crate::model::result::check_report::CheckReport;
-use crate::model::result::losses::Loss;
-use crate::model::result::outcome::Outcome;
-use crate::model::retention::RetentionForecast;
-use crate::store::{ReadError, Store, StorePath};
+use crate::result::check_report::CheckReport;
+use crate::result::losses::Loss;
+use crate::result::outcome::Outcome;
+use crate::retention::RetentionForecast;
+use storescope_bytes::store::{ReadError, Store, StorePath};
 
 /// What a search for lost messages finds, apart from the messages.
 #[derive(Clone, Copy, Debug, Default)]
-#[non_exhaustive]
 pub struct LossSearch {
     /// The number of locations at which a consumer's decoder fails or resumes at the wrong byte.
     pub blocking: u64,

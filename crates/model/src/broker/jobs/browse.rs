@@ -1,18 +1,18 @@
 //! The [`StoreBrowser`] trait.
 
 use super::StoreDetector;
+use crate::Location;
 use crate::broker::{BrowseContext, LogRecordSpan, RecoveryOptions};
 use crate::contents::filter::Filter;
 use crate::contents::rows::{
     EntryRow, FetchRequest, FetchResponse, KeyQuery, KeyQueryResult, LogScanProgress,
     MessageDetails, MessageRow, PullRequest, PullResponse, QueueOrIndexEntryList, ScanPosition,
 };
-use crate::decode::FieldTree;
-use crate::model::Location;
-use crate::model::replay::map::LaneKind;
-use crate::model::replay::trace::StoreSnapshotPoint;
-use crate::model::result::outcome::Outcome;
-use crate::store::{ReadError, Store, StorePath};
+use crate::replay::map::LaneKind;
+use crate::replay::trace::StoreSnapshotPoint;
+use crate::result::outcome::Outcome;
+use storescope_bytes::decode::FieldTree;
+use storescope_bytes::store::{ReadError, Store, StorePath};
 
 /// Reads the contents of a store.
 pub trait StoreBrowser: StoreDetector {

@@ -1,14 +1,14 @@
 //! The [`StoreDetector`] trait.
 
+use crate::Finding;
 use crate::broker::{
     BrokerConf, Logging, RecoveryOptions, RequiredAccessLookup, RequiredFileAccess, identity,
 };
-use crate::model::Finding;
-use crate::model::result::outcome::BrokerInfo;
+use crate::result::outcome::BrokerInfo;
 use crate::server_log::{LogCatalog, PastEventLogPattern, RecoveryLogMarkers};
-use crate::store::host::{HostDirectory, MisplacedLog};
-use crate::store::{ReadAt, Store, StorePath};
 use std::collections::BTreeMap;
+use storescope_bytes::store::host::{HostDirectory, MisplacedLog};
+use storescope_bytes::store::{ReadAt, Store, StorePath};
 
 /// Finds a store in the input files, with its settings file and its server log.
 pub trait StoreDetector {

@@ -1,11 +1,11 @@
 //! The [`FaultSimulator`] trait.
 
 use super::StoreDetector;
+use crate::Location;
 use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
-use crate::model::Location;
-use crate::model::edit::Edit;
-use crate::model::lab_action::{SimulatedMessageSpec, UnflushedRange, WriteStage};
-use crate::store::{ReadError, Store};
+use crate::edit::Edit;
+use crate::lab_action::{SimulatedMessageSpec, UnflushedRange, WriteStage};
+use storescope_bytes::store::{ReadError, Store};
 
 /// Simulates writes and faults on a copy of a store.
 pub trait FaultSimulator: StoreDetector {

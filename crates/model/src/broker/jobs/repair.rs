@@ -1,13 +1,13 @@
 //! The [`RepairProposer`] trait.
 
 use super::StoreDetector;
+use crate::Finding;
 use crate::broker::RecoveryOptions;
-use crate::model::Finding;
-use crate::model::result::losses::Loss;
-use crate::model::result::outcome::{LARGE_LOG_BYTES, Outcome};
-use crate::model::result::plan::Repair;
-use crate::store::{ReadAt, ReadError, Store, StorePath};
+use crate::result::losses::Loss;
+use crate::result::outcome::{LARGE_LOG_BYTES, Outcome};
+use crate::result::plan::Repair;
 use std::collections::BTreeSet;
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
 
 /// Whether a repair may delete or overwrite the bytes of a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,7 +23,7 @@ pub enum Expendable {
 /// A lower bound on the intact messages in files that no startup reads. It is exact unless the
 /// files amount to a large log.
 #[derive(Default)]
-pub(crate) struct MessageTally {
+pub struct MessageTally {
     pub messages: u64,
     bytes: u64,
 }

@@ -1,13 +1,13 @@
 //! The [`StartupSimulator`] trait.
 
 use super::StoreDetector;
+use crate::Progress;
 use crate::broker::{BadRequest, RecoveryOptions, RecoveryResult};
-use crate::model::Progress;
-use crate::model::replay::sub_steps::{SubStepRange, SubStepRecorder, SubSteps};
-use crate::model::result::preview::StartupPreview;
-use crate::model::versions::matrix;
-use crate::model::versions::release::ReleaseGroups;
-use crate::store::Store;
+use crate::replay::sub_steps::{SubStepRange, SubStepRecorder, SubSteps};
+use crate::result::preview::StartupPreview;
+use crate::versions::matrix;
+use crate::versions::release::ReleaseGroups;
+use storescope_bytes::store::Store;
 
 /// Simulates the broker's startup on a store.
 pub trait StartupSimulator: StoreDetector {

@@ -2,8 +2,8 @@
 //! [`Loss`].
 
 use super::LostRows;
-use crate::model::Location;
-use crate::model::result::losses::{Loss, LossEvidence, LossFate, LossKind, Slot};
+use crate::Location;
+use crate::result::losses::{Loss, LossEvidence, LossFate, LossKind, Slot};
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 use std::io::Cursor;

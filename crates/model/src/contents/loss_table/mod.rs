@@ -4,13 +4,13 @@ mod buffer;
 
 use super::filter::Filter;
 use super::loss_map::LossMap;
-use crate::model::result::losses::{Loss, LossFate};
-use crate::store::ReadError;
+use crate::result::losses::{Loss, LossFate};
 use buffer::LossBuffer;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::ops::Range;
+use storescope_bytes::store::ReadError;
 
 /// Selects lost messages. A message must meet every condition that is set.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -121,7 +121,7 @@ fn store_time_range(loss: &Loss, clock: &[(i64, i64)]) -> Option<(i64, i64)> {
 pub struct LostTopics(BTreeMap<String, LostTopic>);
 
 impl LostTopics {
-    /// Counts a loss. `clock` is [`crate::model::replay::map::StoreMap::clock`], which dates
+    /// Counts a loss. `clock` is [`crate::replay::map::StoreMap::clock`], which dates
     /// messages that have no timestamp.
     pub fn add(&mut self, loss: &Loss, clock: &[(i64, i64)]) {
         match self.0.get_mut(&loss.topic) {
@@ -226,7 +226,7 @@ impl LossTable {
         }
     }
 
-    /// Adds a loss. `clock` is [`crate::model::replay::map::StoreMap::clock`], which dates
+    /// Adds a loss. `clock` is [`crate::replay::map::StoreMap::clock`], which dates
     /// messages that have no timestamp.
     pub fn add(&mut self, loss: &Loss, clock: &[(i64, i64)]) {
         self.topics.add(loss, clock);
@@ -292,7 +292,7 @@ impl LossTable {
 mod tests {
     use super::super::filter::TextPattern;
     use super::*;
-    use crate::model::result::losses::{LossEvidence, Slot};
+    use crate::result::losses::{LossEvidence, Slot};
 
     fn loss(topic: &str, queue_offset: i64, fate: LossFate) -> Loss {
         Loss {
@@ -351,8 +351,8 @@ mod tests {
     fn every_row_is_reachable_when_the_losses_exceed_the_buffer() {
         let one = |n: i64| Loss {
             uniq_key: Some(format!("{:x}", n.wrapping_mul(0x1e37_79b9_7f4a_7c15))),
-            place: Some(crate::model::Location::before(
-                &crate::store::StorePath::new("log"),
+            place: Some(crate::Location::before(
+                &storescope_bytes::store::StorePath::new("log"),
                 n as u64,
                 91,
             )),

@@ -1,13 +1,13 @@
 //! The entries of consume queues and index files, as lists that can be paged.
 
 use super::{Explanation, RowFate};
-use crate::decode::FieldTree;
-use crate::decode::num::long_of;
-use crate::model::Location;
-use crate::model::replay::map::LaneKind;
-use crate::model::replay::trace::StoreSnapshotPoint;
-use crate::store::StorePath;
+use crate::Location;
+use crate::replay::map::LaneKind;
+use crate::replay::trace::StoreSnapshotPoint;
 use serde::{Deserialize, Serialize};
+use storescope_bytes::decode::FieldTree;
+use storescope_bytes::decode::num::long_of;
+use storescope_bytes::store::StorePath;
 
 /// A consume queue or an index file, described as a list of fixed-size entries.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

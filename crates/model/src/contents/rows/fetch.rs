@@ -1,7 +1,7 @@
 //! The parameters and steps of a simulated Kafka fetch.
 
 use super::{Explanation, TargetMessage};
-use crate::model::Location;
+use crate::Location;
 use serde::{Deserialize, Serialize};
 
 /// The parameters of a consumer's fetch from a partition.

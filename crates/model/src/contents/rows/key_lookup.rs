@@ -1,10 +1,10 @@
 //! The parameters and steps of a simulated query by key in RocketMQ's index.
 
 use super::{EntryRow, Explanation, TargetMessage};
-use crate::decode::FieldTree;
-use crate::model::Location;
-use crate::store::StorePath;
+use crate::Location;
 use serde::{Deserialize, Serialize};
+use storescope_bytes::decode::FieldTree;
+use storescope_bytes::store::StorePath;
 
 /// The parameters of a query by key. `most` limits the number of results.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,10 +1,10 @@
 //! The rows of the messages table, the details of one message, and positions in a scan of the log.
 
 use super::{Explanation, RowFate};
-use crate::decode::fields::is_zero;
-use crate::decode::{FieldTree, Value};
-use crate::model::Location;
+use crate::Location;
 use serde::{Deserialize, Serialize};
+use storescope_bytes::decode::fields::is_zero;
+use storescope_bytes::decode::{FieldTree, Value};
 
 /// A row of the messages table: a message, a record, or a marker such as the end of a file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -23,11 +23,11 @@ pub use messages::{
 pub use pull::{PullRequest, PullResponse, PulledEntry};
 pub use recovered_log::{RecoveredLogState, RowFate};
 
-use crate::model::Facts;
+use crate::Facts;
 use serde::{Deserialize, Serialize};
 
 /// A localizable explanation: a text id and its arguments. For a problem with a row, the key in
-/// [`crate::language`] is `row.<id>`.
+/// [`storescope_language`] is `row.<id>`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Explanation {
     pub id: String,

@@ -1,14 +1,14 @@
 //! The effect of recovery on the log, reduced to what the browsing tables need to mark each row as
 //! kept or truncated.
 
-use crate::model::Outcome;
-use crate::model::replay::map::LaneKind;
-use crate::model::replay::rule::Phase;
-use crate::model::replay::trace::StoreSnapshotPoint;
-use crate::model::result::partition::PartitionFate;
-use crate::store::StorePath;
+use crate::Outcome;
+use crate::replay::map::LaneKind;
+use crate::replay::rule::Phase;
+use crate::replay::trace::StoreSnapshotPoint;
+use crate::result::partition::PartitionFate;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use storescope_bytes::store::StorePath;
 
 /// The parts of an outcome that browsing needs, such as which log ranges recovery truncates.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

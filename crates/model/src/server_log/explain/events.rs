@@ -2,9 +2,9 @@
 
 use super::startup::Moment;
 use super::{ExplainedLine, LOGGER, METHOD, Relevance};
-use crate::model::{Fact, Facts, Severity};
 use crate::server_log::catalog::{Impact, UNKNOWN, text_key};
 use crate::server_log::paste::Entry;
+use crate::{Fact, Facts, Severity};
 
 /// Further lines of one kind are counted with the last event, although they have other subjects.
 const MAX_SUBJECTS: usize = 5;

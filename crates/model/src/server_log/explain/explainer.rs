@@ -6,12 +6,12 @@
 use super::events::{Event, MAX_PATHS_TO_EXAMINE};
 use super::scan::{NodeScan, ScanResult, Source};
 use super::{ExplainedLine, LogExplanation, LoggedNode, LoggedStartup};
-use crate::model::Fact;
+use crate::Fact;
 use crate::server_log::catalog::{Impact, LogCatalog};
 use crate::server_log::paste::{Entry, Level, PasteReader};
 use crate::server_log::search::SearchText;
-use crate::store::StorePath;
 use std::collections::{BTreeMap, BTreeSet};
+use storescope_bytes::store::StorePath;
 
 /// Once a log has this many entries of one broker, it is not searched for the others any more.
 const DECISIVE_EVIDENCE: u64 = 200;
@@ -19,7 +19,7 @@ const DECISIVE_EVIDENCE: u64 = 200;
 const NAME_WEIGHT: u64 = 2;
 const ENTRY_WEIGHT: u64 = 3;
 
-pub(crate) struct LogExplainer {
+pub struct LogExplainer {
     brokers: Vec<(&'static str, LogCatalog)>,
     /// True if the user has named the broker, so that any text counts as its log.
     is_named: bool,

@@ -14,10 +14,10 @@ mod explainer;
 mod scan;
 mod startup;
 
-pub(crate) use explainer::LogExplainer;
+pub use explainer::LogExplainer;
 
 use super::catalog::UNKNOWN;
-use crate::model::{Fact, Facts, Severity};
+use crate::{Fact, Facts, Severity};
 use serde::{Deserialize, Serialize};
 
 /// The names of the facts that say where an unknown line comes from.
@@ -154,13 +154,13 @@ impl ExplainedLine {
     }
 
     /// Returns the logger or thread of an unknown line, or the method that threw its exception.
-    pub(crate) fn component(&self) -> Option<&str> {
+    pub fn component(&self) -> Option<&str> {
         let fact = self.facts.get(LOGGER).or(self.facts.get(METHOD));
         fact.and_then(Fact::as_text)
     }
 
     /// Returns a key that sorts the lines that need attention first, and then by relevance.
-    pub(crate) fn rank(&self) -> impl Ord + use<> {
+    pub fn rank(&self) -> impl Ord + use<> {
         let lacks_reason = self.is_unknown() && self.exception.is_none();
         (!self.needs_attention(), self.relevance, lacks_reason)
     }

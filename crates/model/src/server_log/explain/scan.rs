@@ -5,7 +5,6 @@ use super::events::{Event, Events};
 use super::startup::{Moment, Startup};
 use super::{ExplainedLine, LoggedStartup, Relevance};
 use crate::facts;
-use crate::model::{Fact, Facts, Severity, ids};
 use crate::server_log::catalog::{
     Impact, KnownLine, LineContext, LineMatch, LogCatalog, OTHER, text_key,
 };
@@ -13,6 +12,7 @@ use crate::server_log::host::KILLED;
 use crate::server_log::interrupted::RecoveryProgress;
 use crate::server_log::paste::{Entry, Level};
 use crate::server_log::search::SearchText;
+use crate::{Fact, Facts, Severity, ids};
 
 /// Unknown lines are of one kind if they begin with this many equal words.
 const WORDS_OF_A_KIND: usize = 6;

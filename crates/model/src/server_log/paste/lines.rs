@@ -1,7 +1,7 @@
 //! Decodes a stream of bytes, and splits it into lines of limited length.
 
-use crate::decode::text::decode_text_file;
-use crate::store::find::is_zeros;
+use storescope_bytes::decode::text::decode_text_file;
+use storescope_bytes::store::find::is_zeros;
 
 /// A longer line is passed on in parts.
 const MAX_LINE_BYTES: usize = 64 << 10;

@@ -8,30 +8,32 @@
 //! | this one | hazards that the recovery steps and the files show directly |
 //!
 //! Truncation is not a hazard: the verdict reports it. Damage that recovery never reads is reported
-//! by [`crate::rocketmq::check`]. Messages in files that recovery does not scan are not counted.
+//! by [`crate::check`]. Messages in files that recovery does not scan are not counted.
 
 pub(crate) mod unqueued;
 
 use super::index_lost::LostIndexEntries;
 use super::ledger::SkippedMessages;
-use crate::decode::num;
-use crate::facts;
-use crate::model::finding::Hazard;
-use crate::model::replay::trace::StoreSnapshotPoint;
-use crate::model::result::outcome::{EndKind, StartupEnd};
-use crate::model::versions::release::ReleaseRuleSet as _;
-use crate::model::{Fact, Facts, Finding, Location, Rule, Scope, Severity, Step, StepReference};
-use crate::rocketmq::format::consume_queue::UNIT_U64;
-use crate::rocketmq::format::{dledger, layout};
-use crate::rocketmq::history::History;
-use crate::rocketmq::ids;
-use crate::rocketmq::release::SupportedRelease;
-use crate::rocketmq::rules;
-use crate::rocketmq::startup::StartupContext;
-use crate::rocketmq::startup::common::observations::AffectedMessages;
-use crate::rocketmq::startup::record::check_message::SCHEDULE_TOPIC;
-use crate::rocketmq::startup::recover::RecoveryMode;
-use crate::store::ReadError;
+use crate::format::consume_queue::UNIT_U64;
+use crate::format::{dledger, layout};
+use crate::history::History;
+use crate::ids;
+use crate::release::SupportedRelease;
+use crate::rules;
+use crate::startup::StartupContext;
+use crate::startup::common::observations::AffectedMessages;
+use crate::startup::record::check_message::SCHEDULE_TOPIC;
+use crate::startup::recover::RecoveryMode;
+use storescope_bytes::decode::num;
+use storescope_bytes::store::ReadError;
+use storescope_model::facts;
+use storescope_model::finding::Hazard;
+use storescope_model::replay::trace::StoreSnapshotPoint;
+use storescope_model::result::outcome::{EndKind, StartupEnd};
+use storescope_model::versions::release::ReleaseRuleSet as _;
+use storescope_model::{
+    Fact, Facts, Finding, Location, Rule, Scope, Severity, Step, StepReference,
+};
 use unqueued::{RecoveredQueueReader, UnqueuedMessages};
 
 /// Returns the findings about harm that startup causes silently (hazards), after a successful
@@ -374,8 +376,7 @@ impl HazardCollector<'_, '_> {
             let affected = affected.clone();
             let causes = [&rules::DISPATCH_QUEUED];
             let releases = releases_where(|release| {
-                release.policy().delay_levels
-                    == crate::rocketmq::release::DelayLevelsLoadPhase::AfterRecovery
+                release.policy().delay_levels == crate::release::DelayLevelsLoadPhase::AfterRecovery
             });
             self.add_hazard(
                 ids::HAZARD_DELIVERY_TIME,

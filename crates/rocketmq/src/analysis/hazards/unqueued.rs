@@ -6,32 +6,32 @@
 //! message by message, only if the two sets differ.
 
 use super::{all_releases, releases_where, releases_with_rule};
-use crate::decode::Cursor;
-use crate::decode::num::{java_div, java_rem, long_of, pos_of, usize_of};
-use crate::model::result::outcome::{EndKind, StartupEnd};
-use crate::model::{Location, Rule};
-use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
-use crate::rocketmq::format::dledger;
-use crate::rocketmq::format::layout::QueueKey;
-use crate::rocketmq::former_messages::FormerMessages;
-use crate::rocketmq::ids;
-use crate::rocketmq::outlived_queues::OutlivedQueues;
-use crate::rocketmq::release::{NormalDispatch, ReputStart, SupportedRelease};
-use crate::rocketmq::rules;
-use crate::rocketmq::startup::StartupContext;
-use crate::rocketmq::startup::common::mapped_file_queue::MappedFile;
-use crate::rocketmq::startup::common::observations::AffectedMessages;
-use crate::rocketmq::startup::queues::consume_queues::ConsumeQueue;
-use crate::rocketmq::startup::queues::unit_summary::QueueEntrySummary;
-use crate::rocketmq::startup::record::check_message::RecordCheckResult;
-use crate::rocketmq::startup::record::dispatch_request::{DispatchRequest, belongs_to_a_queue};
-use crate::rocketmq::startup::record::entry_digest::QueueEntryDigest;
-use crate::rocketmq::startup::record::log_scanner::LogScanner;
-use crate::rocketmq::startup::recover::{RecoveryMode, ScannedFile};
-use crate::store::{ReadError, ReadWindow};
+use crate::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
+use crate::format::dledger;
+use crate::format::layout::QueueKey;
+use crate::former_messages::FormerMessages;
+use crate::ids;
+use crate::outlived_queues::OutlivedQueues;
+use crate::release::{NormalDispatch, ReputStart, SupportedRelease};
+use crate::rules;
+use crate::startup::StartupContext;
+use crate::startup::common::mapped_file_queue::MappedFile;
+use crate::startup::common::observations::AffectedMessages;
+use crate::startup::queues::consume_queues::ConsumeQueue;
+use crate::startup::queues::unit_summary::QueueEntrySummary;
+use crate::startup::record::check_message::RecordCheckResult;
+use crate::startup::record::dispatch_request::{DispatchRequest, belongs_to_a_queue};
+use crate::startup::record::entry_digest::QueueEntryDigest;
+use crate::startup::record::log_scanner::LogScanner;
+use crate::startup::recover::{RecoveryMode, ScannedFile};
 use foldhash::HashMap;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{Range, RangeInclusive};
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::{java_div, java_rem, long_of, pos_of, usize_of};
+use storescope_bytes::store::{ReadError, ReadWindow};
+use storescope_model::result::outcome::{EndKind, StartupEnd};
+use storescope_model::{Location, Rule};
 
 /// The reason why a message is missing from its queue, or is at the wrong queue offset.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -4,14 +4,14 @@
 //! runs, and uses a binary search within a run. A healthy queue is a single run, however long it
 //! is.
 
-use crate::decode::Cursor;
-use crate::decode::num::{long_of, pos_of, usize_of};
-use crate::model::Location;
-use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
-use crate::rocketmq::startup::queues::unit_summary::{QueueEntrySummary, SummarizedQueueFile};
-use crate::rocketmq::startup::record::run_totals::{EntrySequenceHash, QueueTotals};
-use crate::store::{ReadAt, ReadError, ReadWindow, StorePath};
+use crate::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
+use crate::startup::queues::unit_summary::{QueueEntrySummary, SummarizedQueueFile};
+use crate::startup::record::run_totals::{EntrySequenceHash, QueueTotals};
 use std::ops::Range;
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::{long_of, pos_of, usize_of};
+use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, StorePath};
+use storescope_model::Location;
 
 #[expect(clippy::as_conversions, reason = "`TryFrom` is not const")]
 const ENTRY_BYTES: usize = UNIT as usize;
@@ -406,7 +406,7 @@ mod tests {
         };
         let path = StorePath::new("queue");
         let mut queue = QueueEntryLookup::with_queue_count(1);
-        let key = crate::rocketmq::format::layout::QueueKey {
+        let key = crate::format::layout::QueueKey {
             topic: String::new(),
             id: 0,
         };

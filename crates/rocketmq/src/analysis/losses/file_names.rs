@@ -2,12 +2,12 @@
 //! log offset. If the name is wrong, queue entries point to the wrong bytes, or the broker does not
 //! start.
 
-use crate::decode::num::long_of;
-use crate::model::edit::Edit;
-use crate::rocketmq::format::layout::{self, FileRole, Layout};
-use crate::rocketmq::records;
-use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use crate::format::layout::{self, FileRole, Layout};
+use crate::records;
 use std::collections::BTreeSet;
+use storescope_bytes::decode::num::long_of;
+use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use storescope_model::edit::Edit;
 
 struct LogFile<'l> {
     path: &'l StorePath,
@@ -98,7 +98,7 @@ pub(crate) fn start_offset_from_messages(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::rocketmq::startup::record::check_message::tests::encode_message;
+    use crate::startup::record::check_message::tests::encode_message;
     use std::rc::Rc;
 
     #[test]

@@ -2,15 +2,15 @@
 //! and created again. The log keeps every generation of the topic until retention deletes it.
 
 use super::queues::RecordQueueResolver;
-use crate::decode::num::java_int;
-use crate::rocketmq::format::consume_queue::Unit;
-use crate::rocketmq::format::layout::QueueKey;
-use crate::rocketmq::format::{message, topics};
-use crate::rocketmq::records::{self, Record, RecordDetail, ScanItem};
-use crate::rocketmq::startup::record::dispatch_request::DispatchProperties;
-use crate::store::{ReadError, Store};
+use crate::format::consume_queue::Unit;
+use crate::format::layout::QueueKey;
+use crate::format::{message, topics};
+use crate::records::{self, Record, RecordDetail, ScanItem};
+use crate::startup::record::dispatch_request::DispatchProperties;
 use std::collections::BTreeMap;
 use std::ops::Range;
+use storescope_bytes::decode::num::java_int;
+use storescope_bytes::store::{ReadError, Store};
 
 /// For each queue that begins again, the first entry of every later generation, in log order.
 pub(crate) type Restarts = BTreeMap<QueueKey, Vec<Unit>>;

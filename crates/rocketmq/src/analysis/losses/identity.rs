@@ -6,9 +6,9 @@
 //! unchanged, so they are part of the identity. Two sends can agree even in those, so a record
 //! counts as a later form only if it also shows that the broker wrote it.
 
-use crate::rocketmq::format::message::{self, Transaction};
-use crate::rocketmq::format::topics;
-use crate::rocketmq::records::Record;
+use crate::format::message::{self, Transaction};
+use crate::format::topics;
+use crate::records::Record;
 use foldhash::quality::FixedState;
 use memchr::memmem::Finder;
 use std::borrow::Cow;

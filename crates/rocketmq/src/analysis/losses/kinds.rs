@@ -9,15 +9,15 @@
 use super::identity::{
     MessageForm, StagedKey, WaitingMessages, may_follow_staged_message, possible_original_topics,
 };
-use crate::model::result::losses::{Loss, LossFate, LossKind};
-use crate::rocketmq::contents::running::MessageKeys;
-use crate::rocketmq::format::layout::QueueKey;
-use crate::rocketmq::format::message::{self, property_value};
-use crate::rocketmq::format::topics;
-use crate::rocketmq::records::{self, Record, RecordDetail, ScanItem};
-use crate::store::{ReadError, Store};
+use crate::contents::running::MessageKeys;
+use crate::format::layout::QueueKey;
+use crate::format::message::{self, property_value};
+use crate::format::topics;
+use crate::records::{self, Record, RecordDetail, ScanItem};
 use foldhash::fast::FixedState;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::result::losses::{Loss, LossFate, LossKind};
 
 /// Counts the intact user messages from the log offset `from`, as a list of their losses would.
 /// `file_start` is the log offset of the file that holds `from`.

@@ -1,12 +1,12 @@
 //! Remembers the results of searches through the commit log. Most repairs leave the log as it is,
 //! so the startups of a plan search would repeat them.
 
-use crate::rocketmq::records;
-use crate::store::same_bytes::{have_same_origin, have_same_prefix};
-use crate::store::{ReadAt, ReadError, Store, StorePath};
+use crate::records;
 use std::cell::RefCell;
 use std::collections::VecDeque;
 use std::rc::Rc;
+use storescope_bytes::store::same_bytes::{have_same_origin, have_same_prefix};
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
 
 /// Enough for the log before and after its repair.
 const KEPT_RESULTS: usize = 2;
@@ -67,8 +67,8 @@ fn is_same_log(one: &LogFiles, other: &LogFiles) -> Result<bool, ReadError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::edit::{self, Edit, HexBytes};
-    use crate::store::read_range;
+    use storescope_bytes::store::read_range;
+    use storescope_model::edit::{self, Edit, HexBytes};
 
     const LOG: &str = "commitlog/00000000000000000000";
 

@@ -4,11 +4,11 @@
 use super::corrupt_ranges::CorruptRanges;
 use super::generations::Generations;
 use super::open_input_queues;
-use crate::model::Location;
-use crate::rocketmq::format::layout::QueueKey;
-use crate::rocketmq::records::{self, Record, RecordDetail, ScanItem};
-use crate::store::{ReadError, Store};
+use crate::format::layout::QueueKey;
+use crate::records::{self, Record, RecordDetail, ScanItem};
 use std::collections::BTreeSet;
+use storescope_bytes::store::{ReadError, Store};
+use storescope_model::Location;
 
 /// An intact record whose stored queue or queue offset contradicts the queue entries or the
 /// neighbouring records. Rebuilding the queues would use the wrong value.

@@ -7,14 +7,14 @@
 
 use super::corrupt_ranges::CorruptRanges;
 use super::entry_index::QueueEntryLookup;
-use crate::rocketmq::format::layout::QueueKey;
-use crate::rocketmq::format::message;
-use crate::rocketmq::records::{MIN_RECORD_SIZE, Record, is_queue_id};
-use crate::rocketmq::startup::record::run_totals::{QueueTotals, RunTotals};
-use crate::store::ReadError;
+use crate::format::layout::QueueKey;
+use crate::format::message;
+use crate::records::{MIN_RECORD_SIZE, Record, is_queue_id};
+use crate::startup::record::run_totals::{QueueTotals, RunTotals};
 use foldhash::fast::FixedState;
 use std::collections::HashMap;
 use std::ops::Range;
+use storescope_bytes::store::ReadError;
 
 /// All queues that the input files, the recovered files or the log records name.
 pub struct RecordQueueResolver<'s> {

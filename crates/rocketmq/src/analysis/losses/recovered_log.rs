@@ -1,16 +1,16 @@
 //! Reads the commit log as it is after recovery. If recovery ran on an edited copy, a message that
 //! is damaged in the input may be restored, or replaced by other bytes.
 
-use crate::decode::num::pos_of;
-use crate::model::Location;
-use crate::rocketmq::format::consume_queue::Unit;
-use crate::rocketmq::format::layout::QueueKey;
-use crate::rocketmq::format::message;
-use crate::rocketmq::records::{self, Record};
-use crate::store::same_bytes::share_bytes;
-use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use crate::format::consume_queue::Unit;
+use crate::format::layout::QueueKey;
+use crate::format::message;
+use crate::records::{self, Record};
 use std::ops::Range;
 use std::rc::Rc;
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::store::same_bytes::share_bytes;
+use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use storescope_model::Location;
 
 /// The commit log after recovery.
 pub struct RecoveredLog<'s> {

@@ -5,11 +5,11 @@
 //! on the repaired files, from which a plan may have removed them.
 
 use super::queues::RecordQueueResolver;
-use crate::model::Outcome;
-use crate::model::result::losses::Loss;
-use crate::rocketmq::contents::key_index::KeyIndex;
-use crate::store::ReadError;
+use crate::contents::key_index::KeyIndex;
 use std::slice;
+use storescope_bytes::store::ReadError;
+use storescope_model::Outcome;
+use storescope_model::result::losses::Loss;
 
 /// After a long stop, every timed message can be overdue, and each needs a query of the index.
 const MAX_QUERIES: u32 = 10_000;

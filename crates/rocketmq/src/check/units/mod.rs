@@ -9,26 +9,26 @@
 mod unmatched;
 
 use super::{CheckContext, LogMessage};
-use crate::decode::num::{java_div, long_len, long_of, pos_of, usize_of};
-use crate::decode::{Cursor, java};
-use crate::facts;
-use crate::model::finding_collector::FindingCollector;
-use crate::model::{Fact, Location, Scope, Severity};
-use crate::rocketmq::contents::extension::{self, ResolvedTagsCode};
-use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
-use crate::rocketmq::format::layout::{self, FileRole, Layout, QueueKey};
-use crate::rocketmq::format::message::{self, LONG_LEN, Transaction};
-use crate::rocketmq::format::{queue_ext, topics};
-use crate::rocketmq::former_messages::FormerMessages;
-use crate::rocketmq::ids;
-use crate::rocketmq::startup::queues::special_queues::RocksDbAndBatchQueues;
-use crate::rocketmq::startup::record::check_message::SCHEDULE_TOPIC;
-use crate::store::find::end_of_data;
-use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use crate::contents::extension::{self, ResolvedTagsCode};
+use crate::format::consume_queue::{self, UNIT_U64, Unit};
+use crate::format::layout::{self, FileRole, Layout, QueueKey};
+use crate::format::message::{self, LONG_LEN, Transaction};
+use crate::format::{queue_ext, topics};
+use crate::former_messages::FormerMessages;
+use crate::ids;
+use crate::startup::queues::special_queues::RocksDbAndBatchQueues;
+use crate::startup::record::check_message::SCHEDULE_TOPIC;
 use foldhash::fast::FixedState;
 use std::cmp::Ordering;
 use std::collections::HashMap;
 use std::ops::Range;
+use storescope_bytes::decode::num::{java_div, long_len, long_of, pos_of, usize_of};
+use storescope_bytes::decode::{Cursor, java};
+use storescope_bytes::store::find::end_of_data;
+use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use storescope_model::facts;
+use storescope_model::finding_collector::FindingCollector;
+use storescope_model::{Fact, Location, Scope, Severity};
 
 /// States whether a queue entry points to a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,20 +1,20 @@
 //! Classifies the queue entries that matched no message.
 
 use super::CheckedQueue;
-use crate::decode::Cursor;
-use crate::decode::num::{java_div, long_of, pos_of};
-use crate::facts;
-use crate::model::finding_collector::FindingCollector;
-use crate::model::{Fact, Scope, Severity};
-use crate::rocketmq::check::{CheckContext, log};
-use crate::rocketmq::format::consume_queue::{UNIT_U64, Unit};
-use crate::rocketmq::format::{layout, message};
-use crate::rocketmq::ids;
-use crate::rocketmq::startup::record::check_message::{
+use crate::check::{CheckContext, log};
+use crate::format::consume_queue::{UNIT_U64, Unit};
+use crate::format::{layout, message};
+use crate::ids;
+use crate::startup::record::check_message::{
     NeedMore, RecordCheckOptions, RecordCheckResult, check_message,
 };
-use crate::store::{ReadError, ReadWindow};
 use std::ops::Range;
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::{java_div, long_of, pos_of};
+use storescope_bytes::store::{ReadError, ReadWindow};
+use storescope_model::facts;
+use storescope_model::finding_collector::FindingCollector;
+use storescope_model::{Fact, Scope, Severity};
 
 /// The maximum number of entries that are classified in one queue. Any further ones are only
 /// counted.
@@ -334,8 +334,8 @@ fn message_at(
 mod tests {
     use super::super::QueueFile;
     use super::*;
-    use crate::model::{Finding, Progress};
-    use crate::rocketmq::startup::record::delay_levels::DelayLevels;
+    use crate::startup::record::delay_levels::DelayLevels;
+    use storescope_model::{Finding, Progress};
 
     const GARBAGE: Unit = Unit {
         offset: -1,
@@ -364,7 +364,7 @@ mod tests {
             lag: None,
         };
         let mut context = CheckContext {
-            store: &crate::store::Store::new("store"),
+            store: &storescope_bytes::store::Store::new("store"),
             settings: Default::default(),
             delays: DelayLevels::parse_until_error("1s"),
             stopped_cleanly: true,

@@ -4,8 +4,8 @@
 //! Offsets are mapped to files by file name, as in the broker, so a missing or misnamed file has
 //! the same effects here.
 
-use crate::decode::num::{java_div, java_int, java_rem};
-use crate::store::overlay::FileNo;
+use storescope_bytes::decode::num::{java_div, java_int, java_rem};
+use storescope_bytes::store::overlay::FileNo;
 
 /// The value of [`MappedFile::diagram_index`] for a file that is not shown in the diagram of the
 /// store.
@@ -216,9 +216,9 @@ impl MappedFileQueue {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::store::Store;
-    use crate::store::StorePath;
-    use crate::store::overlay::Overlay;
+    use storescope_bytes::store::Store;
+    use storescope_bytes::store::StorePath;
+    use storescope_bytes::store::overlay::Overlay;
 
     fn queue_with_files(starts: &[i64]) -> MappedFileQueue {
         let mut overlay = Overlay::over(&Store::new("s"));

@@ -1,16 +1,16 @@
 //! Observations collected during a simulated startup. The analysis needs them but cannot derive
 //! them from the resulting files.
 
-use crate::contents::consumer_offsets::LogEnds;
-use crate::facts;
-use crate::model::replay::trace::Mark;
-use crate::model::result::outcome::BeforeAfter;
-use crate::model::{Facts, Finding, Location};
-use crate::rocketmq::format::checkpoint::Checkpoint;
-use crate::store::StorePath;
+use crate::format::checkpoint::Checkpoint;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
+use storescope_bytes::store::StorePath;
+use storescope_model::contents::consumer_offsets::LogEnds;
+use storescope_model::facts;
+use storescope_model::replay::trace::Mark;
+use storescope_model::result::outcome::BeforeAfter;
+use storescope_model::{Facts, Finding, Location};
 
 /// The values and findings collected during a simulated startup.
 #[derive(Default)]

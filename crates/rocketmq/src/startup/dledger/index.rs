@@ -3,12 +3,12 @@
 //! The index has a 32-byte record (unit) per log entry; the unit of entry n is at byte n × 32 of a
 //! sequence of files. All units from the first wrong one onwards are rebuilt.
 
-use crate::decode::num::{pos_of, usize_of};
-use crate::rocketmq::format::dledger::{self, EntryHeader, UNIT};
-use crate::rocketmq::format::layout;
-use crate::rocketmq::startup::common::mapped_file_queue::MappedFileQueue;
-use crate::store::overlay::{FileNo, Overlay};
-use crate::store::{ReadError, ReadWindow, Store, StorePath};
+use crate::format::dledger::{self, EntryHeader, UNIT};
+use crate::format::layout;
+use crate::startup::common::mapped_file_queue::MappedFileQueue;
+use storescope_bytes::decode::num::{pos_of, usize_of};
+use storescope_bytes::store::overlay::{FileNo, Overlay};
+use storescope_bytes::store::{ReadError, ReadWindow, Store, StorePath};
 
 /// DLedger's entry index during recovery.
 pub(crate) struct DLedgerIndex<'s> {

@@ -15,18 +15,18 @@ use super::common::mapped_file_queue::{MappedFile, MappedFileQueue};
 use super::metadata::config;
 use super::recover::{RecoveryMode, ScannedFile};
 use super::{NO_OFFSET, PROCESS_OFFSET, StartupContext, StartupResult};
-use crate::decode::num::{long_of, pos_of};
-use crate::decode::properties::properties;
-use crate::decode::{Cursor, java};
-use crate::facts;
-use crate::model::replay::trace::Change;
-use crate::model::{Finding, Location, Phase, Severity};
-use crate::rocketmq::format::dledger::{self, EntryHeader};
-use crate::rocketmq::format::layout;
-use crate::rocketmq::ids;
-use crate::rocketmq::rules;
-use crate::store::{ReadError, ReadWindow, StorePath};
+use crate::format::dledger::{self, EntryHeader};
+use crate::format::layout;
+use crate::ids;
+use crate::rules;
 use index::DLedgerIndex;
+use storescope_bytes::decode::num::{long_of, pos_of};
+use storescope_bytes::decode::properties::properties;
+use storescope_bytes::decode::{Cursor, java};
+use storescope_bytes::store::{ReadError, ReadWindow, StorePath};
+use storescope_model::facts;
+use storescope_model::replay::trace::Change;
+use storescope_model::{Finding, Location, Phase, Severity};
 
 /// DLedger's state, apart from its data files, which serve as the commit log. An entry index of −1
 /// means that there is no such entry.

@@ -5,25 +5,25 @@
 //! all its entries. A follower, which first aligns its log with the leader's, is not simulated.
 
 use super::{DLedgerRecovery, DLedgerState, NO_ENTRY};
-use crate::decode::Cursor;
-use crate::decode::num::{long_of, pos_of, u64_of, usize_of};
-use crate::facts;
-use crate::model::{Finding, Location, Phase, Severity};
-use crate::rocketmq::format::dledger::{self, BODY_AT};
-use crate::rocketmq::format::message::{self, MessageVersion};
-use crate::rocketmq::ids;
-use crate::rocketmq::release::{CrashRecoveryScanStart, ReputStart, TruncationOrder};
-use crate::rocketmq::rules;
-use crate::rocketmq::startup::common::mapped_file_queue::MappedFile;
-use crate::rocketmq::startup::record::check_message::{RecordCheckOptions, RecordCheckResult};
-use crate::rocketmq::startup::record::log_scanner::read_and_check;
-use crate::rocketmq::startup::record::reject::RejectReason;
-use crate::rocketmq::startup::recover::RecoveryMode;
-use crate::rocketmq::startup::reput::Dispatcher;
-use crate::rocketmq::startup::{
+use crate::format::dledger::{self, BODY_AT};
+use crate::format::message::{self, MessageVersion};
+use crate::ids;
+use crate::release::{CrashRecoveryScanStart, ReputStart, TruncationOrder};
+use crate::rules;
+use crate::startup::common::mapped_file_queue::MappedFile;
+use crate::startup::record::check_message::{RecordCheckOptions, RecordCheckResult};
+use crate::startup::record::log_scanner::read_and_check;
+use crate::startup::record::reject::RejectReason;
+use crate::startup::recover::RecoveryMode;
+use crate::startup::reput::Dispatcher;
+use crate::startup::{
     REPUT_FROM_OFFSET, StartupContext, StartupError, StartupResult, log_location,
 };
-use crate::store::{ReadAt, ReadWindow};
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::{long_of, pos_of, u64_of, usize_of};
+use storescope_bytes::store::{ReadAt, ReadWindow};
+use storescope_model::facts;
+use storescope_model::{Finding, Location, Phase, Severity};
 
 use std::ops::Range;
 

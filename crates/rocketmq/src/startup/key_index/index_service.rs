@@ -9,25 +9,25 @@ use super::lazy_rebuild::{
     DispatchRecord, PendingIndexEntries, RebuiltIndexFile, SlotState, key_hashes,
     seconds_since_file_start,
 };
-use crate::decode::java;
-use crate::decode::num::{pos_of, u64_of, usize_of};
-use crate::facts;
-use crate::model::replay::map::{Lane, LaneKind};
-use crate::model::replay::trace::{Change, LaneEnd, LaneMove};
-use crate::model::{Fact, Finding, Location, Severity};
-use crate::rocketmq::format::index_file::{HEADER, IndexHeader, SLOT, read_header};
-use crate::rocketmq::format::layout;
-use crate::rocketmq::format::message::{self, Transaction};
-use crate::rocketmq::ids;
-use crate::rocketmq::options::Settings;
-use crate::rocketmq::rules;
-use crate::rocketmq::startup::common::mapped_file_queue::OFF_MAP;
-use crate::rocketmq::startup::common::store_log::lines;
-use crate::rocketmq::startup::record::dispatch_request::KeyCount;
-use crate::rocketmq::startup::{INDEX_MSG_TIMESTAMP, NO_OFFSET, StartupContext, StartupResult};
-use crate::store::overlay::{FileNo, Overlay};
-use crate::store::{ReadError, Store, StorePath};
+use crate::format::index_file::{HEADER, IndexHeader, SLOT, read_header};
+use crate::format::layout;
+use crate::format::message::{self, Transaction};
+use crate::ids;
+use crate::options::Settings;
+use crate::rules;
+use crate::startup::common::mapped_file_queue::OFF_MAP;
+use crate::startup::common::store_log::lines;
+use crate::startup::record::dispatch_request::KeyCount;
+use crate::startup::{INDEX_MSG_TIMESTAMP, NO_OFFSET, StartupContext, StartupResult};
 use std::rc::Rc;
+use storescope_bytes::decode::java;
+use storescope_bytes::decode::num::{pos_of, u64_of, usize_of};
+use storescope_bytes::store::overlay::{FileNo, Overlay};
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::facts;
+use storescope_model::replay::map::{Lane, LaneKind};
+use storescope_model::replay::trace::{Change, LaneEnd, LaneMove};
+use storescope_model::{Fact, Finding, Location, Severity};
 
 /// The bytes of `endTimestamp` in an index file's header.
 const END_TIMESTAMP_AT: u64 = 8;

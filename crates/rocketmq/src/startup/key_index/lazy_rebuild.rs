@@ -4,28 +4,24 @@
 //! entries are therefore only counted and their records remembered. They are generated, exactly as
 //! the broker would write them, when the file is first read.
 
-use crate::decode::num::{java_div, java_int, u64_of, usize_of};
-use crate::decode::{Cursor, java};
-use crate::model::versions::release::ActiveRules;
-use crate::rocketmq::format::index_file::{
-    self, ENTRY, IndexEntry, IndexHeader, SLOT, entry_at, slot_at,
-};
-use crate::rocketmq::format::message::{Transaction, transaction};
-use crate::rocketmq::rules;
-use crate::rocketmq::startup::record::check_message::RecordCheckResult;
-use crate::rocketmq::startup::record::dispatch_request::{
-    DispatchProperties, DispatchRequest, KeyCount,
-};
-use crate::rocketmq::startup::record::entry_digest::IndexEntryDigest;
-use crate::rocketmq::startup::record::log_scanner::{LogScanner, RecordValidator, record_len};
-use crate::rocketmq::startup::record::run_totals::RunTotals;
-use crate::store::overlay::{FileNo, Overlay};
-use crate::store::stripes::RecordTotals as _;
-use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use crate::format::index_file::{self, ENTRY, IndexEntry, IndexHeader, SLOT, entry_at, slot_at};
+use crate::format::message::{Transaction, transaction};
+use crate::rules;
+use crate::startup::record::check_message::RecordCheckResult;
+use crate::startup::record::dispatch_request::{DispatchProperties, DispatchRequest, KeyCount};
+use crate::startup::record::entry_digest::IndexEntryDigest;
+use crate::startup::record::log_scanner::{LogScanner, RecordValidator, record_len};
+use crate::startup::record::run_totals::RunTotals;
 use std::borrow::Cow;
 use std::cell::OnceCell;
 use std::ops::RangeInclusive;
 use std::rc::Rc;
+use storescope_bytes::decode::num::{java_div, java_int, u64_of, usize_of};
+use storescope_bytes::decode::{Cursor, java};
+use storescope_bytes::store::overlay::{FileNo, Overlay};
+use storescope_bytes::store::stripes::RecordTotals as _;
+use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use storescope_model::versions::release::ActiveRules;
 
 /// Where a record starts in the commit log's files.
 #[derive(Clone, Copy)]

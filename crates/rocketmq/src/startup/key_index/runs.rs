@@ -1,12 +1,12 @@
 //! Indexes a run of ordinary records from its totals, with the result of indexing each record.
 
 use super::lazy_rebuild::{RecordPosition, seconds_since_file_start};
-use crate::decode::num::{java_int, long_len};
-use crate::rocketmq::format::index_file::IndexHeader;
-use crate::rocketmq::rules;
-use crate::rocketmq::startup::StartupContext;
-use crate::rocketmq::startup::record::run_totals::RunTotals;
-use crate::rocketmq::startup::record::summary::RecordSummaries;
+use crate::format::index_file::IndexHeader;
+use crate::rules;
+use crate::startup::StartupContext;
+use crate::startup::record::run_totals::RunTotals;
+use crate::startup::record::summary::RecordSummaries;
+use storescope_bytes::decode::num::{java_int, long_len};
 
 impl StartupContext<'_> {
     /// Indexes `run` and returns true, or changes nothing and returns false.

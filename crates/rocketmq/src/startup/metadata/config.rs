@@ -6,22 +6,22 @@
 //! JSON file that has a newer data version.
 
 use super::{config_database, config_in_rocksdb, config_types, config_v2};
-use crate::decode::java;
-use crate::decode::num::{u64_of, usize_of};
-use crate::facts;
-use crate::model::finding::Hazard;
-use crate::model::versions::release::ReleaseRuleSet as _;
-use crate::model::{Facts, Finding, Location, Severity};
-use crate::rocketmq::format::{fastjson, layout};
-use crate::rocketmq::ids;
-use crate::rocketmq::release::SupportedRelease;
-use crate::rocketmq::rules;
-use crate::rocketmq::startup::{StartupContext, StartupResult};
-use crate::rocksdb::{Database, DatabaseResult};
-use crate::store::find::end_of_data;
-use crate::store::{ReadError, Store, StorePath};
+use crate::format::{fastjson, layout};
+use crate::ids;
+use crate::release::SupportedRelease;
+use crate::rules;
+use crate::startup::{StartupContext, StartupResult};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
+use storescope_bytes::decode::java;
+use storescope_bytes::decode::num::{u64_of, usize_of};
+use storescope_bytes::store::find::end_of_data;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::facts;
+use storescope_model::finding::Hazard;
+use storescope_model::versions::release::ReleaseRuleSet as _;
+use storescope_model::{Facts, Finding, Location, Severity};
+use storescope_rocksdb::{Database, DatabaseResult};
 
 impl StartupContext<'_> {
     /// Loads the JSON metadata files in `config/`. An unreadable file ends startup before the store

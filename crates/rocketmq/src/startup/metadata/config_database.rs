@@ -1,12 +1,12 @@
 //! Opens the RocksDB databases in `config/`. Both formats of the metadata use the same options.
 
-use crate::decode::java;
-use crate::model::Location;
-use crate::rocketmq::format::fastjson;
-use crate::rocksdb::write_ahead::WalRecoveryMode;
-use crate::rocksdb::{Database, DatabaseError, DatabaseResult, OpenOptions};
-use crate::store::{ReadError, Store, StorePath};
+use crate::format::fastjson;
 use serde_json::Value;
+use storescope_bytes::decode::java;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::Location;
+use storescope_rocksdb::write_ahead::WalRecoveryMode;
+use storescope_rocksdb::{Database, DatabaseError, DatabaseResult, OpenOptions};
 
 /// Opens a database as the broker does (`ConfigHelper#createConfigDBOptions`).
 pub(super) fn open(store: &Store, folder: &StorePath) -> DatabaseResult<Database> {

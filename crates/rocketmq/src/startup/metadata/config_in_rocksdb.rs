@@ -11,12 +11,12 @@
 
 use super::config_database::{locate_damage, open, parse_json};
 use super::config_v2;
-use crate::decode::java;
-use crate::model::Location;
-use crate::rocketmq::format::{fastjson, layout};
-use crate::rocksdb::{ColumnFamily, Database, DatabaseResult};
-use crate::store::{ReadError, Store, StorePath};
+use crate::format::{fastjson, layout};
 use serde_json::{Map, Value};
+use storescope_bytes::decode::java;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::Location;
+use storescope_rocksdb::{ColumnFamily, Database, DatabaseResult};
 
 /// The names of one metadata table: its JSON file and member, its own database directory, and its
 /// column family in the shared database.

@@ -2,7 +2,7 @@
 //! treats a value that it cannot convert like a syntax error: it loads nothing from the file, and
 //! tries the `.bak`.
 
-use crate::rocketmq::format::{fastjson, layout};
+use crate::format::{fastjson, layout};
 use serde_json::Value;
 
 /// Parses the text of the metadata file `name`. An error holds the byte offset of a syntax error,

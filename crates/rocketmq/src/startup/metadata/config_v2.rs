@@ -14,12 +14,12 @@
 //! Source: `ConfigHelper`, `TopicConfigManagerV2`, `ConsumerOffsetManagerV2`.
 
 use super::config_database::parse_json;
-use crate::decode::{Cursor, java};
-use crate::rocketmq::format::{layout, topics};
-use crate::rocketmq::options::{BROKER_NAME, CONFIG_VERSION};
-use crate::rocksdb::{ColumnFamily, Database, DatabaseResult};
-use crate::store::{Store, StorePath};
+use crate::format::{layout, topics};
+use crate::options::{BROKER_NAME, CONFIG_VERSION};
 use serde_json::{Map, Value, json};
+use storescope_bytes::decode::{Cursor, java};
+use storescope_bytes::store::{Store, StorePath};
+use storescope_rocksdb::{ColumnFamily, Database, DatabaseResult};
 
 const OFFSETS: u8 = 1;
 const TOPICS: u8 = 3;

@@ -4,13 +4,13 @@
 //!
 //! The controller's replies are not simulated, because the store does not reveal them.
 
-use crate::contents::epochs::Epochs;
-use crate::decode::num::usize_of;
-use crate::model::Location;
-use crate::rocketmq::format::broker_identity::{BrokerIdentity, parse_identity};
-use crate::rocketmq::format::epoch_file::{EpochFileError, parse_epochs};
-use crate::rocketmq::format::layout::{EPOCHS, IDENTITY};
-use crate::store::{ReadError, Store, StorePath};
+use crate::format::broker_identity::{BrokerIdentity, parse_identity};
+use crate::format::epoch_file::{EpochFileError, parse_epochs};
+use crate::format::layout::{EPOCHS, IDENTITY};
+use storescope_bytes::decode::num::usize_of;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::Location;
+use storescope_model::contents::epochs::Epochs;
 
 /// The result of loading `epochFileCheckpoint` or its backup.
 #[derive(Clone, Debug, PartialEq)]

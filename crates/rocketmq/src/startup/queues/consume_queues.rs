@@ -7,27 +7,25 @@
 use super::unit_summary::{
     QueueEntrySummary, QueueFileScanner, QueueSummaryPrefetcher, SummarizedQueueFile,
 };
-use crate::decode::num::{java_div, long_of, pos_of};
-use crate::decode::{Cursor, java};
-use crate::facts;
-use crate::model::replay::map::{Lane, LaneKind};
-use crate::model::replay::trace::{Change, LaneEnd, LaneMove};
-use crate::model::{Fact, Facts, Location};
-use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
-use crate::rocketmq::format::layout::QueueKey;
-use crate::rocketmq::release::QueueEnd;
-use crate::rocketmq::rules;
-use crate::rocketmq::startup::common::mapped_file_queue::{MappedFile, MappedFileQueue};
-use crate::rocketmq::startup::common::store_log::lines;
-use crate::rocketmq::startup::{
-    MAX_PHY_OFFSET_OF_CONSUME_QUEUE, NO_OFFSET, StartupContext, StartupResult,
-};
-use crate::store::overlay::Overlay;
-use crate::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use crate::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
+use crate::format::layout::QueueKey;
+use crate::release::QueueEnd;
+use crate::rules;
+use crate::startup::common::mapped_file_queue::{MappedFile, MappedFileQueue};
+use crate::startup::common::store_log::lines;
+use crate::startup::{MAX_PHY_OFFSET_OF_CONSUME_QUEUE, NO_OFFSET, StartupContext, StartupResult};
 use foldhash::fast::FixedState;
 use litemap::LiteMap;
 use std::cell::Cell;
 use std::collections::{BTreeMap, HashMap};
+use storescope_bytes::decode::num::{java_div, long_of, pos_of};
+use storescope_bytes::decode::{Cursor, java};
+use storescope_bytes::store::overlay::Overlay;
+use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use storescope_model::facts;
+use storescope_model::replay::map::{Lane, LaneKind};
+use storescope_model::replay::trace::{Change, LaneEnd, LaneMove};
+use storescope_model::{Fact, Facts, Location};
 
 /// The extension files of one consume queue.
 #[derive(Default)]
@@ -703,7 +701,7 @@ impl StartupContext<'_> {
     pub(crate) fn delete_mapped_file(
         &mut self,
         file: &MappedFile,
-        rule: &'static crate::model::Rule,
+        rule: &'static storescope_model::Rule,
         more: Facts,
     ) {
         let place = self.file_location(file.file);

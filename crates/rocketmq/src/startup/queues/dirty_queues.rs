@@ -2,17 +2,17 @@
 //! deletes them if there is no log (`destroyLogics`).
 
 use super::consume_queues::{ConsumeQueue, QueueEntryReader, write_position_change};
-use crate::facts;
-use crate::model::replay::trace::{Change, LaneEnd, LaneMove};
-use crate::model::{Fact, Location, Rule};
-use crate::rocketmq::format::consume_queue::{UNIT, UNIT_U64, Unit};
-use crate::rocketmq::format::layout;
-use crate::rocketmq::release::QueueEnd;
-use crate::rocketmq::rules;
-use crate::rocketmq::startup::common::mapped_file_queue::MappedFile;
-use crate::rocketmq::startup::common::store_log::lines;
-use crate::rocketmq::startup::{NO_OFFSET, StartupContext, StartupResult};
-use crate::store::overlay::FileNo;
+use crate::format::consume_queue::{UNIT, UNIT_U64, Unit};
+use crate::format::layout;
+use crate::release::QueueEnd;
+use crate::rules;
+use crate::startup::common::mapped_file_queue::MappedFile;
+use crate::startup::common::store_log::lines;
+use crate::startup::{NO_OFFSET, StartupContext, StartupResult};
+use storescope_bytes::store::overlay::FileNo;
+use storescope_model::facts;
+use storescope_model::replay::trace::{Change, LaneEnd, LaneMove};
+use storescope_model::{Fact, Location, Rule};
 
 impl StartupContext<'_> {
     /// Removes from every queue the entries that point at or after `log_end`, working backwards

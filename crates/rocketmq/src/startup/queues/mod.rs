@@ -16,4 +16,4 @@ pub(crate) mod dirty_queues;
 pub(crate) mod queue_extension;
 pub(crate) mod queue_table;
 pub(crate) mod special_queues;
-pub(crate) mod unit_summary;
+pub mod unit_summary;

@@ -7,18 +7,18 @@
 //! not simulated.
 
 use super::consume_queues::ConsumeQueue;
-use crate::decode::Cursor;
-use crate::decode::num::{long_of, pos_of};
-use crate::facts;
-use crate::model::{Fact, Finding, Location, Rule, Severity};
-use crate::rocketmq::format::layout::file_name;
-use crate::rocketmq::format::queue_ext::{self, ExtUnit};
-use crate::rocketmq::ids;
-use crate::rocketmq::rules;
-use crate::rocketmq::startup::common::mapped_file_queue::{MappedFile, MappedFileQueue, OFF_MAP};
-use crate::rocketmq::startup::key_index::lazy_rebuild::DispatchRecord;
-use crate::rocketmq::startup::{StartupContext, StartupResult};
-use crate::store::ReadWindow;
+use crate::format::layout::file_name;
+use crate::format::queue_ext::{self, ExtUnit};
+use crate::ids;
+use crate::rules;
+use crate::startup::common::mapped_file_queue::{MappedFile, MappedFileQueue, OFF_MAP};
+use crate::startup::key_index::lazy_rebuild::DispatchRecord;
+use crate::startup::{StartupContext, StartupResult};
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::{long_of, pos_of};
+use storescope_bytes::store::ReadWindow;
+use storescope_model::facts;
+use storescope_model::{Fact, Finding, Location, Rule, Severity};
 
 /// The space reserved in every file for the end-of-file marker (`END_BLANK_DATA_LENGTH`).
 const END_BLANK: i32 = 4;

@@ -2,20 +2,20 @@
 //! (`recoverTopicQueueTable`, `correctMinOffset`).
 
 use super::consume_queues::{ConsumeQueue, QueueEntryReader};
-use crate::decode::Cursor;
-use crate::decode::num::{java_div, long_of, pos_of, u32_bits, usize_of};
-use crate::facts;
-use crate::model::replay::trace::{Change, LaneMove};
-use crate::model::{Fact, Facts, Location};
-use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
-use crate::rocketmq::format::message;
-use crate::rocketmq::release::MinOffsetSearch;
-use crate::rocketmq::rules;
-use crate::rocketmq::startup::common::mapped_file_queue::MappedFile;
-use crate::rocketmq::startup::common::store_log::lines::{self, BrokerLogStatement};
-use crate::rocketmq::startup::record::check_message::{RecordCheckResult, check_message};
-use crate::rocketmq::startup::{NO_OFFSET, StartupContext, StartupError, StartupResult};
-use crate::store::ReadError;
+use crate::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
+use crate::format::message;
+use crate::release::MinOffsetSearch;
+use crate::rules;
+use crate::startup::common::mapped_file_queue::MappedFile;
+use crate::startup::common::store_log::lines::{self, BrokerLogStatement};
+use crate::startup::record::check_message::{RecordCheckResult, check_message};
+use crate::startup::{NO_OFFSET, StartupContext, StartupError, StartupResult};
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::{java_div, long_of, pos_of, u32_bits, usize_of};
+use storescope_bytes::store::ReadError;
+use storescope_model::facts;
+use storescope_model::replay::trace::{Change, LaneMove};
+use storescope_model::{Fact, Facts, Location};
 
 /// A record that ends within the written data of its commit log file.
 struct CompleteRecord {

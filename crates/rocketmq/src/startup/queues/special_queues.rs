@@ -1,9 +1,9 @@
 //! Identifies the queues that are not stored in ordinary consume queue files: RocksDB queues and
 //! batch queues.
 
-use crate::rocketmq::format::auxiliary::AuxiliaryStore;
-use crate::rocketmq::format::layout::{FileRole, Layout};
-use crate::rocketmq::options::Settings;
+use crate::format::auxiliary::AuxiliaryStore;
+use crate::format::layout::{FileRole, Layout};
+use crate::options::Settings;
 use std::collections::BTreeSet;
 
 /// The queues for which dispatch writes no ordinary consume queue file.

@@ -7,21 +7,21 @@
 //! Workers therefore summarize the next few files in advance. The sequential scan still finds where
 //! the entries end and makes all decisions.
 
-use crate::decode::Cursor;
-use crate::decode::num::{java_div, long_of, u64_of, usize_of};
-use crate::rocketmq::format::consume_queue::{self, UNIT_U64, Unit};
-use crate::rocketmq::format::layout::QueueKey;
-use crate::rocketmq::format::queue_ext;
-use crate::rocketmq::startup::record::entry_digest::QueueEntryDigest;
-use crate::store::find::end_of_data_before;
-use crate::store::overlay::{FileNo, Overlay};
-use crate::store::stripes::{
-    ParallelScan, ParallelScanLookup, RecordScanner, ScanBuffer, ScanProgress,
-};
-use crate::store::{PAGE, ReadAt, ReadError, ReadWindow};
+use crate::format::consume_queue::{self, UNIT_U64, Unit};
+use crate::format::layout::QueueKey;
+use crate::format::queue_ext;
+use crate::startup::record::entry_digest::QueueEntryDigest;
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 use std::ops::Range;
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::{java_div, long_of, u64_of, usize_of};
+use storescope_bytes::store::find::end_of_data_before;
+use storescope_bytes::store::overlay::{FileNo, Overlay};
+use storescope_bytes::store::stripes::{
+    ParallelScan, ParallelScanLookup, RecordScanner, ScanBuffer, ScanProgress,
+};
+use storescope_bytes::store::{PAGE, ReadAt, ReadError, ReadWindow};
 
 /// The default size of a commit log file. Callers ask about entire log files, so a summary ends
 /// where its entries move on to the next one.
@@ -113,7 +113,7 @@ impl QueueEntrySummary {
 /// Summarizes consecutive valid entries of one consume queue file. Each worker thread applies the
 /// scanner to its own part of the file.
 #[derive(Clone, Copy, Serialize, Deserialize)]
-pub(crate) struct QueueFileScanner {
+pub struct QueueFileScanner {
     /// The hash of the queue's topic and id.
     #[serde(rename = "queue")]
     pub queue_hash: u64,
@@ -330,9 +330,9 @@ impl QueueSummaryPrefetcher {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::store::stripes::tests::ThreadedFile;
-    use crate::store::{Store, StorePath};
     use std::rc::Rc;
+    use storescope_bytes::store::stripes::tests::ThreadedFile;
+    use storescope_bytes::store::{Store, StorePath};
 
     /// The queue file has an invalid entry in the middle, as after a lost page. The broker never
     /// reaches the valid entries after it.

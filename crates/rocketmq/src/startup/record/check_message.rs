@@ -9,17 +9,17 @@
 use super::delay_levels::DelayLevels;
 use super::dispatch_request::{DispatchProperties, DispatchRequest};
 use super::reject::RejectReason;
-use crate::decode::crc::rocketmq_crc32;
-use crate::decode::{Cursor, CursorError, java, num};
-use crate::model::Rule;
-use crate::model::versions::release::ActiveRules;
-use crate::rocketmq::format::message::{self, Frame, MessageVersion, RecordParseError};
-use crate::rocketmq::rules;
+use crate::format::message::{self, Frame, MessageVersion, RecordParseError};
+use crate::rules;
 use memchr::memmem::Finder;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::ops::Range;
 use std::sync::LazyLock;
+use storescope_bytes::decode::crc::rocketmq_crc32;
+use storescope_bytes::decode::{Cursor, CursorError, java, num};
+use storescope_model::Rule;
+use storescope_model::versions::release::ActiveRules;
 
 /// The options for validating a record.
 #[derive(Clone, Copy)]
@@ -533,8 +533,8 @@ pub const SCHEDULE_TOPIC: &str = "SCHEDULE_TOPIC_XXXX";
 #[cfg(test)]
 pub(crate) mod tests {
     use super::*;
-    use crate::rocketmq::release::SupportedRelease;
-    use crate::rocketmq::startup::record::summary::integrity_options;
+    use crate::release::SupportedRelease;
+    use crate::startup::record::summary::integrity_options;
 
     fn options_for_4_9() -> RecordCheckOptions<'static> {
         RecordCheckOptions {

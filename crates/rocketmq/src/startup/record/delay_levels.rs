@@ -1,7 +1,7 @@
 //! The delay levels of `ScheduleMessageService`, which define how long a delayed message waits.
 
-use crate::decode::{java, num};
 use serde::{Deserialize, Serialize};
+use storescope_bytes::decode::{java, num};
 
 /// The delay of each level in milliseconds. Levels start at 1.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

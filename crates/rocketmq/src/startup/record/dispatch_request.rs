@@ -1,11 +1,11 @@
 //! The `DispatchRequest` that validation produces for a valid record, and the message properties
 //! that dispatch uses.
 
-use crate::decode::java;
-use crate::rocketmq::format::index_file;
-use crate::rocketmq::format::message::{self, MessageVersion, Transaction, transaction};
+use crate::format::index_file;
+use crate::format::message::{self, MessageVersion, Transaction, transaction};
 use std::borrow::Cow;
 use std::ops::Range;
+use storescope_bytes::decode::java;
 
 /// The fields of a valid record that dispatch needs (`DispatchRequest`). Topic and properties are
 /// ranges into the record's bytes.

@@ -8,12 +8,12 @@ use super::check_message::{
 };
 use super::delay_levels::DelayLevels;
 use super::summary::RecordSummaries;
-use crate::decode::Cursor;
-use crate::decode::num::pos_of;
-use crate::model::versions::release::ActiveRules;
-use crate::rocketmq::release::SupportedRelease;
-use crate::store::{PAGE, ReadAt, ReadError, ReadWindow};
+use crate::release::SupportedRelease;
 use std::ops::Range;
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::store::{PAGE, ReadAt, ReadError, ReadWindow};
+use storescope_model::versions::release::ActiveRules;
 
 /// Returns the distance from a record to the next one, which is at least one byte.
 #[inline]
@@ -123,7 +123,7 @@ mod tests {
     use super::super::check_message::tests::encode_message;
     use super::super::summary::integrity_options;
     use super::*;
-    use crate::store::stripes::tests::ThreadedFile;
+    use storescope_bytes::store::stripes::tests::ThreadedFile;
 
     /// Real logs contain both kinds of false record: mirroring tools send stored messages as
     /// message bodies, and intact records can follow a partly written one.

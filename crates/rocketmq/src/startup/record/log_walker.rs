@@ -7,10 +7,10 @@
 use super::check_message::{RecordCheckOptions, RecordCheckResult};
 use super::log_scanner::read_and_check_unless;
 use super::summary::RecordSummaries;
-use crate::decode::num::long_of;
-use crate::rocketmq::format::{dledger, message};
-use crate::store::{ReadAt, ReadError, ReadWindow};
+use crate::format::{dledger, message};
 use std::ops::Range;
+use storescope_bytes::decode::num::long_of;
+use storescope_bytes::store::{ReadAt, ReadError, ReadWindow};
 
 /// A position in a log file that only moves forward.
 pub(crate) struct LogWalker<'f> {

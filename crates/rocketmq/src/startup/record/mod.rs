@@ -22,4 +22,4 @@ pub(crate) mod log_scanner;
 pub(crate) mod log_walker;
 pub mod reject;
 pub(crate) mod run_totals;
-pub(crate) mod summary;
+pub mod summary;

@@ -1,7 +1,7 @@
 //! The reasons for which a commit log record fails validation, and the rule for each.
 
-use crate::model::Rule;
-use crate::rocketmq::rules;
+use crate::rules;
+use storescope_model::Rule;
 
 /// The reason why a commit log record is invalid.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -6,17 +6,17 @@
 
 use super::check_message::MAX_BUFFERED_RECORD;
 use super::dispatch_request::{DispatchRequest, belongs_to_a_queue};
-use crate::decode::java;
-use crate::decode::num::u64_of;
-use crate::rocketmq::format::consume_queue::Unit;
-use crate::rocketmq::format::message::{self, MessageVersion};
-use crate::rocketmq::format::topics;
-use crate::rocketmq::startup::record::entry_digest::{IndexEntryDigest, QueueEntryDigest};
-use crate::store::stripes::RecordTotals;
+use crate::format::consume_queue::Unit;
+use crate::format::message::{self, MessageVersion};
+use crate::format::topics;
+use crate::startup::record::entry_digest::{IndexEntryDigest, QueueEntryDigest};
 use foldhash::fast::FixedState;
 use std::collections::HashMap;
 use std::hash::BuildHasher as _;
 use std::ops::Range;
+use storescope_bytes::decode::java;
+use storescope_bytes::decode::num::u64_of;
+use storescope_bytes::store::stripes::RecordTotals;
 
 /// The totals of a run of at least one ordinary record. Log offsets are those that the records
 /// store, so callers must compare the first with the run's real offset.

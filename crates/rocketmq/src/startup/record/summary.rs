@@ -10,23 +10,23 @@ use super::check_message::{
 use super::delay_levels::DelayLevels;
 use super::dispatch_request::{DispatchProperties, DispatchRequest, KeyCount};
 use super::run_totals::{KeyHashes, RunTotals};
-use crate::decode::Cursor;
-use crate::decode::crc::rocketmq_crc32;
-use crate::decode::num::{u32_bits, usize_of};
-use crate::model::versions::release::{ActiveRules, ReleaseRuleSet as _};
-use crate::rocketmq::format::message::{self, MessageVersion};
-use crate::rocketmq::format::topics;
-use crate::rocketmq::release::SupportedRelease;
-use crate::rocketmq::rules;
-use crate::store::ReadAt;
-use crate::store::stripes::{
-    ParallelScan, RecordScanner, RecordTotals, ScanBuffer, ScanProgress, TotalsKind,
-    VerifiedRecordRange,
-};
+use crate::format::message::{self, MessageVersion};
+use crate::format::topics;
+use crate::release::SupportedRelease;
+use crate::rules;
 use bytemuck::{Pod, Zeroable};
 use std::any::Any;
 use std::ops::Range;
 use std::rc::Rc;
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::crc::rocketmq_crc32;
+use storescope_bytes::decode::num::{u32_bits, usize_of};
+use storescope_bytes::store::ReadAt;
+use storescope_bytes::store::stripes::{
+    ParallelScan, RecordScanner, RecordTotals, ScanBuffer, ScanProgress, TotalsKind,
+    VerifiedRecordRange,
+};
+use storescope_model::versions::release::{ActiveRules, ReleaseRuleSet as _};
 
 /// Returns the options for checking whether bytes form an intact message, independently of any
 /// broker's settings.
@@ -185,7 +185,7 @@ impl<'s> RecordSummary<'s> {
 }
 
 /// Writes a summary of each consecutive intact record in one part of a file.
-pub(crate) struct IntactRecordScanner;
+pub struct IntactRecordScanner;
 
 impl RecordScanner for IntactRecordScanner {
     fn find_first_record(&self, bytes: &[u8], _: u64) -> Option<usize> {

@@ -21,14 +21,14 @@ use super::record::reject::RejectReason;
 use super::{
     CONFIRM_OFFSET, MAX_OFFSET, MIN_OFFSET, PROCESS_OFFSET, StartupContext, StartupResult,
 };
-use crate::decode::num::{long_of, pos_of, u64_of};
-use crate::facts;
-use crate::model::Location;
-use crate::rocketmq::format::{layout, message};
-use crate::rocketmq::release::{ConfirmOffset, NormalDispatch, TruncationOrder};
-use crate::rocketmq::rules;
-use crate::store::StorePath;
+use crate::format::{layout, message};
+use crate::release::{ConfirmOffset, NormalDispatch, TruncationOrder};
+use crate::rules;
 use std::cell::OnceCell;
+use storescope_bytes::decode::num::{long_of, pos_of, u64_of};
+use storescope_bytes::store::StorePath;
+use storescope_model::Location;
+use storescope_model::facts;
 
 /// Whether recovery follows a clean shutdown (`Normal`) or a crash (`Abnormal`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -523,7 +523,7 @@ impl LogRecovery<'_, '_> {
     fn rule_blocking_dispatch(
         &self,
         request: &DispatchRequest,
-    ) -> Option<&'static crate::model::Rule> {
+    ) -> Option<&'static storescope_model::Rule> {
         if !self.broker.settings.duplication_enable && !self.broker.settings.waits_for_role() {
             return None;
         }

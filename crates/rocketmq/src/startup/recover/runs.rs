@@ -5,12 +5,12 @@
 
 use super::steps::STEP_BYTES;
 use super::{FileScan, LogRecovery, RecoveryMode};
-use crate::rocketmq::rules;
-use crate::rocketmq::startup::common::store_log::lines;
-use crate::rocketmq::startup::key_index::lazy_rebuild::RecordPosition;
-use crate::rocketmq::startup::record::run_totals::{QueueTotals, RunTotals};
-use crate::rocketmq::startup::record::summary::RecordSummaries;
-use crate::store::stripes::RecordTotals as _;
+use crate::rules;
+use crate::startup::common::store_log::lines;
+use crate::startup::key_index::lazy_rebuild::RecordPosition;
+use crate::startup::record::run_totals::{QueueTotals, RunTotals};
+use crate::startup::record::summary::RecordSummaries;
+use storescope_bytes::store::stripes::RecordTotals as _;
 
 impl LogRecovery<'_, '_> {
     /// Moves `scan` past `run` and returns true, or changes nothing and returns false.

@@ -2,25 +2,25 @@
 //! for stopping. It makes no decisions.
 
 use super::{LogRecovery, RecoveryMode, ScannedMessagesSinceLastStep};
-use crate::decode::Cursor;
-use crate::decode::num::{long_of, u64_of};
-use crate::facts;
-use crate::model::replay::trace::Change;
-use crate::model::versions::release::ReleaseRuleSet as _;
-use crate::model::{Fact, Facts, Finding, Location, Phase, Rule, Severity};
-use crate::rocketmq::format::message;
-use crate::rocketmq::ids;
-use crate::rocketmq::release::TruncationOrder;
-use crate::rocketmq::rules;
-use crate::rocketmq::startup::StartupContext;
-use crate::rocketmq::startup::common::mapped_file_queue::MappedFile;
-use crate::rocketmq::startup::common::store_log::lines::{self, BrokerLogStatement};
-use crate::rocketmq::startup::key_index::lazy_rebuild::DispatchRecord;
-use crate::rocketmq::startup::record::check_message::InvalidRecord;
-use crate::rocketmq::startup::record::dispatch_request::belongs_to_a_queue;
-use crate::rocketmq::startup::record::log_scanner::record_len;
-use crate::rocketmq::startup::record::reject::RejectReason;
-use crate::store::{ReadWindow, StorePath};
+use crate::format::message;
+use crate::ids;
+use crate::release::TruncationOrder;
+use crate::rules;
+use crate::startup::StartupContext;
+use crate::startup::common::mapped_file_queue::MappedFile;
+use crate::startup::common::store_log::lines::{self, BrokerLogStatement};
+use crate::startup::key_index::lazy_rebuild::DispatchRecord;
+use crate::startup::record::check_message::InvalidRecord;
+use crate::startup::record::dispatch_request::belongs_to_a_queue;
+use crate::startup::record::log_scanner::record_len;
+use crate::startup::record::reject::RejectReason;
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::{long_of, u64_of};
+use storescope_bytes::store::{ReadWindow, StorePath};
+use storescope_model::facts;
+use storescope_model::replay::trace::Change;
+use storescope_model::versions::release::ReleaseRuleSet as _;
+use storescope_model::{Fact, Facts, Finding, Location, Phase, Rule, Severity};
 
 /// The number of message bytes after which the scan starts a new trace step, so that playback can
 /// stop at many points in a large file.

@@ -10,19 +10,19 @@
 
 use super::queue_bounds::{QueueBounds, TruncationResult};
 use super::rocksdb_queues::{self, read_original_queue_entry, read_queue_bounds};
-use crate::facts;
-use crate::model::{Fact, Finding, Location, Scope, Severity};
-use crate::rocketmq::format::layout::QueueKey;
-use crate::rocketmq::format::message;
-use crate::rocketmq::format::rocksdb_queue::PhyAndCqOffset;
-use crate::rocketmq::ids;
-use crate::rocketmq::rules;
-use crate::rocketmq::startup::record::dispatch_request::DispatchRequest;
-use crate::rocketmq::startup::{StartupContext, StartupResult};
-use crate::rocksdb::{Database, DatabaseError};
-use crate::store::StorePath;
+use crate::format::layout::QueueKey;
+use crate::format::message;
+use crate::format::rocksdb_queue::PhyAndCqOffset;
+use crate::ids;
+use crate::rules;
+use crate::startup::record::dispatch_request::DispatchRequest;
+use crate::startup::{StartupContext, StartupResult};
 use std::collections::BTreeMap;
 use std::ops::Range;
+use storescope_bytes::store::StorePath;
+use storescope_model::facts;
+use storescope_model::{Fact, Finding, Location, Scope, Severity};
+use storescope_rocksdb::{Database, DatabaseError};
 
 /// The state of the RocksDB copy of the consume queues.
 pub(crate) struct RocksDbQueueCopy {

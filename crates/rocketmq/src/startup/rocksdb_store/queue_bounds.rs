@@ -3,9 +3,9 @@
 //!
 //! The caller supplies a function that reads an entry by its queue offset.
 
-use crate::rocketmq::format::consume_queue::Unit;
-use crate::rocketmq::format::rocksdb_queue::PhyAndCqOffset;
-use crate::rocketmq::startup::StartupResult;
+use crate::format::consume_queue::Unit;
+use crate::format::rocksdb_queue::PhyAndCqOffset;
+use crate::startup::StartupResult;
 use std::cmp::Ordering;
 use std::ops::RangeInclusive;
 

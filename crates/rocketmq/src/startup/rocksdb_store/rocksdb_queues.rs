@@ -14,26 +14,26 @@
 //! entries in the format of consume queue files. They are not part of the store.
 
 use super::queue_bounds::{QueueBounds, TruncationResult};
-use crate::decode::Cursor;
-use crate::decode::num::{java_div, java_int, long_of, pos_of, u64_of, usize_of};
-use crate::facts;
-use crate::model::replay::trace::{Change, LaneMove};
-use crate::model::{Finding, Location, Severity};
-use crate::rocketmq::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
-use crate::rocketmq::format::layout::{self, QueueKey, file_name};
-use crate::rocketmq::format::rocksdb_queue::{self as format, OffsetRecord, PhyAndCqOffset};
-use crate::rocketmq::ids;
-use crate::rocketmq::options::Settings;
-use crate::rocketmq::rules;
-use crate::rocketmq::startup::common::mapped_file_queue::{MappedFile, OFF_MAP};
-use crate::rocketmq::startup::key_index::lazy_rebuild::DispatchRecord;
-use crate::rocketmq::startup::{NO_OFFSET, StartupContext, StartupResult};
-use crate::rocksdb::write_ahead::WalRecoveryMode;
-use crate::rocksdb::{Database, DatabaseError, OpenOptions};
-use crate::store::overlay::FileNo;
-use crate::store::{ReadAt, ReadError, Store, StorePath};
+use crate::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
+use crate::format::layout::{self, QueueKey, file_name};
+use crate::format::rocksdb_queue::{self as format, OffsetRecord, PhyAndCqOffset};
+use crate::ids;
+use crate::options::Settings;
+use crate::rules;
+use crate::startup::common::mapped_file_queue::{MappedFile, OFF_MAP};
+use crate::startup::key_index::lazy_rebuild::DispatchRecord;
+use crate::startup::{NO_OFFSET, StartupContext, StartupResult};
 use std::collections::BTreeMap;
 use std::rc::Rc;
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::decode::num::{java_div, java_int, long_of, pos_of, u64_of, usize_of};
+use storescope_bytes::store::overlay::FileNo;
+use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_model::facts;
+use storescope_model::replay::trace::{Change, LaneMove};
+use storescope_model::{Finding, Location, Severity};
+use storescope_rocksdb::write_ahead::WalRecoveryMode;
+use storescope_rocksdb::{Database, DatabaseError, OpenOptions};
 
 /// Each simulated startup verifies this many bytes of the newest tables of each column family.
 const VERIFIED_BYTES: u64 = 16 << 20;
@@ -743,7 +743,7 @@ pub(crate) fn open_database(store: &Store) -> Result<Database, DatabaseError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::rocksdb::varint::masked_crc;
+    use storescope_rocksdb::varint::masked_crc;
 
     /// Returns a manifest or write-ahead log that holds one record.
     fn record_log(record: &[u8]) -> Rc<dyn ReadAt> {

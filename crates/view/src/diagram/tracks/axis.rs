@@ -1,13 +1,13 @@
 //! Decides which offsets of which log the tracks show.
 
-use crate::contents::loss_map::LossRanges;
-use crate::decode::num::long_of;
-use crate::model::Location;
-use crate::view_model::common::scale::window_around;
-use crate::view_model::diagram::DiagramInput;
-use crate::view_model::diagram::partition_log::PartitionLog;
-use crate::view_model::diagram::pin::Pin;
-use crate::view_model::layout::timeline::{interpolate, location_at, process_offset};
+use crate::common::scale::window_around;
+use crate::diagram::DiagramInput;
+use crate::diagram::partition_log::PartitionLog;
+use crate::diagram::pin::Pin;
+use crate::layout::timeline::{interpolate, location_at, process_offset};
+use storescope_bytes::decode::num::long_of;
+use storescope_model::Location;
+use storescope_model::contents::loss_map::LossRanges;
 
 /// About this many messages are on each side of an offset that the user has gone to.
 const NEARBY_MESSAGES: i64 = 50;

@@ -2,22 +2,20 @@
 
 use super::retention::Expiry;
 use super::{Subject, Track, TrackOptions, Tracks, axis, problems, readout};
-use crate::contents::log_records::{LogRecord, LogSlice, LogWindow, WindowRequest};
-use crate::decode::num::long_len;
-use crate::facts;
-use crate::language::{keys, numbers};
-use crate::view_model::common::scale::{self, Scale};
-use crate::view_model::diagram::damage::{self, DESTROYED};
-use crate::view_model::diagram::log_row::{
-    LabelledRange, PaintedRange, RowGeometry, paint_over, row_name,
-};
-use crate::view_model::diagram::paint::Paint;
-use crate::view_model::diagram::pin::{Pin, Pins, SiteKind};
-use crate::view_model::diagram::rows::names_width;
-use crate::view_model::diagram::svg::{
+use crate::common::scale::{self, Scale};
+use crate::diagram::damage::{self, DESTROYED};
+use crate::diagram::log_row::{LabelledRange, PaintedRange, RowGeometry, paint_over, row_name};
+use crate::diagram::paint::Paint;
+use crate::diagram::pin::{Pin, Pins, SiteKind};
+use crate::diagram::rows::names_width;
+use crate::diagram::svg::{
     Element, VerticalExtent, centred_text, group, path, rect, text, text_ending_at, text_width,
 };
-use crate::view_model::diagram::{Diagram, DiagramInput};
+use crate::diagram::{Diagram, DiagramInput};
+use storescope_bytes::decode::num::long_len;
+use storescope_language::{keys, numbers};
+use storescope_model::contents::log_records::{LogRecord, LogSlice, LogWindow, WindowRequest};
+use storescope_model::facts;
 
 /// The height of a line of text.
 pub(super) const LINE: f64 = 16.0;

@@ -2,14 +2,14 @@
 //! the scan begin. Only crash recovery uses these times.
 
 use super::canvas::{Canvas, LINE};
-use crate::facts;
-use crate::language::{keys, numbers};
-use crate::model::ids::RuleRole;
-use crate::view_model::diagram::log_row::RowGeometry;
-use crate::view_model::diagram::svg::{Element, group, path, shorten_to_width, text, text_width};
-use crate::view_model::layout::log_bars::process_offset;
-use crate::view_model::layout::story::{ScanLimit, stored_checkpoint_time};
-use crate::view_model::layout::timeline::offset_at_time;
+use crate::diagram::log_row::RowGeometry;
+use crate::diagram::svg::{Element, group, path, shorten_to_width, text, text_width};
+use crate::layout::log_bars::process_offset;
+use crate::layout::story::{ScanLimit, stored_checkpoint_time};
+use crate::layout::timeline::offset_at_time;
+use storescope_language::{keys, numbers};
+use storescope_model::facts;
+use storescope_model::ids::RuleRole;
 
 /// The distance between a marker and its label.
 const GAP: f64 = 9.0;

@@ -2,12 +2,12 @@
 
 use super::canvas::{Canvas, fits, label_on};
 use super::readout;
-use crate::contents::log_records::{LogPoint, LogRecord};
-use crate::facts;
-use crate::language::keys;
-use crate::view_model::diagram::damage;
-use crate::view_model::diagram::log_row::row_name;
-use crate::view_model::diagram::svg::{group, path, rect, shorten_to_width, text_width};
+use crate::diagram::damage;
+use crate::diagram::log_row::row_name;
+use crate::diagram::svg::{group, path, rect, shorten_to_width, text_width};
+use storescope_language::keys;
+use storescope_model::contents::log_records::{LogPoint, LogRecord};
+use storescope_model::facts;
 
 /// The height of the row with the gap above it, before it is stretched.
 pub(super) const HEIGHT: f64 = 62.0;

@@ -30,13 +30,13 @@ use super::log_row::{LabelledRange, PaintedRange, RowGeometry};
 use super::pin::Pins;
 use super::svg::VerticalExtent;
 use super::{Diagram, DiagramInput, ExpandedRowGroups};
-use crate::contents::consumer_offsets::ConsumerOffsets;
-use crate::contents::log_records::{LogWindow, WindowRequest};
-use crate::model::Location;
-use crate::model::replay::map::StoreStateAtStep;
-use crate::view_model::common::scale::Scale;
-use crate::view_model::layout::lane_filter::QueueRowFilter;
+use crate::common::scale::Scale;
+use crate::layout::lane_filter::QueueRowFilter;
 use canvas::Canvas;
+use storescope_model::Location;
+use storescope_model::contents::consumer_offsets::ConsumerOffsets;
+use storescope_model::contents::log_records::{LogWindow, WindowRequest};
+use storescope_model::replay::map::StoreStateAtStep;
 
 /// The width of the column of names, except on a phone or a very wide screen.
 pub const NAMES_WIDTH: f64 = 132.0;

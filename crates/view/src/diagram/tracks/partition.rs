@@ -3,15 +3,15 @@
 use super::canvas::{Canvas, LINE};
 use super::queues::ROW_HEIGHT;
 use super::{Subject, partition_list, problems};
-use crate::facts;
-use crate::language::keys;
-use crate::model::Fact;
-use crate::model::ids::RuleRole;
-use crate::view_model::diagram::log_row::{LabelledRange, PaintedRange, RowGeometry, row_name};
-use crate::view_model::diagram::paint::Paint;
-use crate::view_model::diagram::partition_log::{PartitionLog, Segment};
-use crate::view_model::diagram::svg::{Element, group, path, shorten_to_width, text, text_width};
+use crate::diagram::log_row::{LabelledRange, PaintedRange, RowGeometry, row_name};
+use crate::diagram::paint::Paint;
+use crate::diagram::partition_log::{PartitionLog, Segment};
+use crate::diagram::svg::{Element, group, path, shorten_to_width, text, text_width};
 use std::collections::BTreeMap;
+use storescope_language::keys;
+use storescope_model::Fact;
+use storescope_model::facts;
+use storescope_model::ids::RuleRole;
 
 /// Draws the tracks, and returns the partition's end offset once recovery has loaded it.
 pub(super) fn draw(canvas: &mut Canvas<'_>) -> Option<i64> {

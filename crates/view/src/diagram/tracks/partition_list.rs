@@ -4,18 +4,18 @@ use super::canvas::{Canvas, LINE, bars};
 use super::queues::{PIN_CLEARANCE, ROW_GAP, ROW_HEIGHT, row_capacity};
 use super::retention::{self, Expiry};
 use super::{TrackOptions, close_up, problems};
-use crate::decode::num::long_len;
-use crate::facts;
-use crate::language::keys;
-use crate::model::replay::map::StoreStateAtStep;
-use crate::view_model::common::scale::{Scale, to_float};
-use crate::view_model::diagram::DiagramInput;
-use crate::view_model::diagram::data::TopicOrPartition;
-use crate::view_model::diagram::log_row::{PaintedRange, RowGeometry, row_name};
-use crate::view_model::diagram::paint::Paint;
-use crate::view_model::diagram::partition_log::PartitionLog;
-use crate::view_model::diagram::rows::{DiagramRow, centre_line, lost_column_heading};
-use crate::view_model::diagram::svg::{Element, VerticalExtent, group, path, rect, text};
+use crate::common::scale::{Scale, to_float};
+use crate::diagram::DiagramInput;
+use crate::diagram::data::TopicOrPartition;
+use crate::diagram::log_row::{PaintedRange, RowGeometry, row_name};
+use crate::diagram::paint::Paint;
+use crate::diagram::partition_log::PartitionLog;
+use crate::diagram::rows::{DiagramRow, centre_line, lost_column_heading};
+use crate::diagram::svg::{Element, VerticalExtent, group, path, rect, text};
+use storescope_bytes::decode::num::long_len;
+use storescope_language::keys;
+use storescope_model::facts;
+use storescope_model::replay::map::StoreStateAtStep;
 
 /// Draws each partition from its first offset to its last, and sets the size of all rows.
 pub(super) fn draw(canvas: &mut Canvas<'_>) {

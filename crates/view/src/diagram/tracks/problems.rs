@@ -3,17 +3,17 @@
 
 use super::axis;
 use super::canvas::Canvas;
-use crate::facts;
-use crate::language::keys;
-use crate::view_model::Tone;
-use crate::view_model::common::scale::Scale;
-use crate::view_model::diagram::chips::{self, Chips};
-use crate::view_model::diagram::damage::DESTROYED;
-use crate::view_model::diagram::log_row::{PaintedRange, RowGeometry, paint_over};
-use crate::view_model::diagram::partition_log::PartitionLog;
-use crate::view_model::diagram::pin::{Pin, RADIUS, Site, SiteKind};
-use crate::view_model::diagram::rows::{DiagramRow, INDENT};
-use crate::view_model::diagram::svg::{path, text_width};
+use crate::Tone;
+use crate::common::scale::Scale;
+use crate::diagram::chips::{self, Chips};
+use crate::diagram::damage::DESTROYED;
+use crate::diagram::log_row::{PaintedRange, RowGeometry, paint_over};
+use crate::diagram::partition_log::PartitionLog;
+use crate::diagram::pin::{Pin, RADIUS, Site, SiteKind};
+use crate::diagram::rows::{DiagramRow, INDENT};
+use crate::diagram::svg::{path, text_width};
+use storescope_language::keys;
+use storescope_model::facts;
 
 /// The distance between the centres of two pins that touch.
 const PITCH: f64 = 2.0 * RADIUS + 2.0;

@@ -2,23 +2,21 @@
 
 use super::canvas::{Canvas, LINE, bars};
 use super::{Subject, Track, TrackOptions, checkpoint, close_up, problems, search};
-use crate::decode::num::{long_len, pos_of, usize_of};
-use crate::facts;
-use crate::language::{keys, numbers};
-use crate::view_model::common::scale::{ScaleSegment, to_float, to_int};
-use crate::view_model::diagram::log_row::{
+use crate::common::scale::{ScaleSegment, to_float, to_int};
+use crate::diagram::log_row::{
     LabelledRange, RowGeometry, log_ranges_at, row_name, scanned_log_ranges,
 };
-use crate::view_model::diagram::pin::SiteKind;
-use crate::view_model::diagram::rows::{
-    DiagramRow, centre_line, lost_column_heading, queues_caption,
-};
-use crate::view_model::diagram::svg::{
+use crate::diagram::pin::SiteKind;
+use crate::diagram::rows::{DiagramRow, centre_line, lost_column_heading, queues_caption};
+use crate::diagram::svg::{
     Element, VerticalExtent, group, path, shorten_to_width, text, text_ending_at,
 };
-use crate::view_model::layout::log_bars::{PROCESS_OFFSET, process_offset};
-use crate::view_model::results::consumer_offsets::{ResumePoints, resume_points};
+use crate::layout::log_bars::{PROCESS_OFFSET, process_offset};
+use crate::results::consumer_offsets::{ResumePoints, resume_points};
 use std::collections::BTreeMap;
+use storescope_bytes::decode::num::{long_len, pos_of, usize_of};
+use storescope_language::{keys, numbers};
+use storescope_model::facts;
 
 pub(super) const ROW_GAP: f64 = 11.0;
 pub(super) const ROW_HEIGHT: f64 = 18.0;

@@ -1,23 +1,25 @@
 //! The fate of a message in each row, as a fill and in words, and the table of a selection.
 
 use super::{Subject, Track, Tracks};
-use crate::contents::log_records::{LogRecord, LogSlice, LogWindow, MessageIdentity, TopicTotals};
-use crate::contents::loss_map::LossClass;
-use crate::decode::num::long_of;
-use crate::facts;
-use crate::language::{keys, numbers};
-use crate::model::Location;
-use crate::model::replay::lane::is_internal_topic;
-use crate::model::replay::map::StoreStateAtStep;
-use crate::model::replay::trace::LaneMove;
-use crate::model::result::losses::Slot;
-use crate::view_model::browse::message_filter::format_term;
-use crate::view_model::common::broker_terms::broker_text;
-use crate::view_model::diagram::damage::{self, DESTROYED};
-use crate::view_model::diagram::log_row::MIN_LOSS_WIDTH;
-use crate::view_model::diagram::paint::Paint;
-use crate::view_model::diagram::{DiagramInput, DiagramTable};
+use crate::browse::message_filter::format_term;
+use crate::common::broker_terms::broker_text;
+use crate::diagram::damage::{self, DESTROYED};
+use crate::diagram::log_row::MIN_LOSS_WIDTH;
+use crate::diagram::paint::Paint;
+use crate::diagram::{DiagramInput, DiagramTable};
 use std::cmp::Reverse;
+use storescope_bytes::decode::num::long_of;
+use storescope_language::{keys, numbers};
+use storescope_model::Location;
+use storescope_model::contents::log_records::{
+    LogRecord, LogSlice, LogWindow, MessageIdentity, TopicTotals,
+};
+use storescope_model::contents::loss_map::LossClass;
+use storescope_model::facts;
+use storescope_model::replay::lane::is_internal_topic;
+use storescope_model::replay::map::StoreStateAtStep;
+use storescope_model::replay::trace::LaneMove;
+use storescope_model::result::losses::Slot;
 
 const TRUNCATED: Paint = Paint::Loss(LossClass::Truncated);
 

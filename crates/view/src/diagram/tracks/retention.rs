@@ -1,12 +1,12 @@
 //! Marks the log files that retention deletes in the first hour after startup.
 
 use super::canvas::Canvas;
-use crate::decode::num::long_of;
-use crate::facts;
-use crate::language::keys;
-use crate::view_model::diagram::log_row::RowGeometry;
-use crate::view_model::diagram::partition_log::PartitionLog;
-use crate::view_model::diagram::svg::{Element, VerticalExtent, rect};
+use crate::diagram::log_row::RowGeometry;
+use crate::diagram::partition_log::PartitionLog;
+use crate::diagram::svg::{Element, VerticalExtent, rect};
+use storescope_bytes::decode::num::long_of;
+use storescope_language::keys;
+use storescope_model::facts;
 
 /// The offsets from the first to the last of a log's files that retention deletes.
 pub(super) struct Expiry {

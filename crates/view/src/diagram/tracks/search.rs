@@ -1,12 +1,12 @@
 //! Draws the backward search for the first file to scan, under a commit log.
 
 use super::canvas::{Canvas, LINE};
-use crate::facts;
-use crate::language::{keys, numbers};
-use crate::model::Fact;
-use crate::model::replay::rule::Phase;
-use crate::view_model::diagram::rows::label_text;
-use crate::view_model::diagram::svg::{group, path, text, text_width};
+use crate::diagram::rows::label_text;
+use crate::diagram::svg::{group, path, text, text_width};
+use storescope_language::{keys, numbers};
+use storescope_model::Fact;
+use storescope_model::facts;
+use storescope_model::replay::rule::Phase;
 
 /// The height of the arrows above the labels.
 const ARROW_HEIGHT: f64 = 10.0;

@@ -6,26 +6,28 @@
 //! the shell gets the exact bytes, and a terminal shows harmless text. Copying follows symbolic
 //! links, so that no edit can reach the original through a link.
 
-use crate::broker::repaired_copy::{CopyLayout, PathEntry, PathSetting, PlannedDirectory};
-use crate::decode::num::u64_of;
-use crate::evidence::inputs::{InputFile, checksum_files};
-use crate::facts;
-use crate::language::escape::{escape_control, is_control_or_bidi};
-use crate::language::numbers::with_plain_spaces;
-use crate::language::{Language, Sentence, keys};
-use crate::model::edit::Edit;
-use crate::model::replay::reserved_names;
-use crate::model::result::plan::{ExpectedPlanResult, Plan};
-use crate::model::{Fact, Progress};
-use crate::store::as_zip::write_zip;
-use crate::store::find::end_of_data;
-use crate::store::{ReadError, Store, StorePath};
-use crate::view_model::results::plans;
+use crate::results::plans;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::io::Write;
+use storescope_bytes::decode::num::u64_of;
+use storescope_bytes::store::as_zip::write_zip;
+use storescope_bytes::store::find::end_of_data;
+use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_language::escape::{escape_control, is_control_or_bidi};
+use storescope_language::numbers::with_plain_spaces;
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::broker::repaired_copy::{
+    CopyLayout, PathEntry, PathSetting, PlannedDirectory,
+};
+use storescope_model::edit::Edit;
+use storescope_model::evidence::inputs::{InputFile, checksum_files};
+use storescope_model::facts;
+use storescope_model::replay::reserved_names;
+use storescope_model::result::plan::{ExpectedPlanResult, Plan};
+use storescope_model::{Fact, Progress};
 
 /// A generated repair script.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -78,7 +80,7 @@ pub fn script(
 }
 
 /// Generates the script for a plan, and reads the files that it will copy. `location` is as in
-/// [`crate::operations::copy_layout`].
+/// [`storescope_engine::operations::copy_layout`].
 pub fn script_for_layout(
     plan: &Plan,
     as_it_is: &ExpectedPlanResult,

@@ -13,15 +13,15 @@ use crate::{clock, failed_reads, host, input, paths};
 use std::collections::BTreeMap;
 use std::io::{self, Write};
 use std::process;
-use storescope::advice::{AcceptedLosses, GuardDecision, GuardVerdict, UnseenCause, UnseenLoss};
-use storescope::broker::{BadRequest, RecoveryOptions};
-use storescope::facts;
-use storescope::language::keys;
-use storescope::model::Outcome;
-use storescope::model::result::outcome::EndKind;
 use storescope::types::Store;
-use storescope::view_model::summary::summary;
-use storescope::{Analysis, GuardAnalysis};
+use storescope_advice::{AcceptedLosses, GuardDecision, GuardVerdict, UnseenCause, UnseenLoss};
+use storescope_engine::{Analysis, GuardAnalysis};
+use storescope_language::keys;
+use storescope_model::Outcome;
+use storescope_model::broker::{BadRequest, RecoveryOptions};
+use storescope_model::facts;
+use storescope_model::result::outcome::EndKind;
+use storescope_view::summary::summary;
 
 /// Names the log of a broker whose settings lack its name.
 const UNNAMED_COMMIT_LOG: &str = "commitlog";

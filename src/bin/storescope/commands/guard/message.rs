@@ -9,13 +9,13 @@ use crate::guard_options::ACCEPT_VARIABLE;
 use crate::store_options::names_the_store;
 use std::path::Path;
 use std::slice;
-use storescope::Analysis;
-use storescope::advice::{GuardDecision, GuardVerdict, OtherCopy, UnseenCause, UnseenLoss};
-use storescope::facts;
-use storescope::language::keys;
-use storescope::model::result::advice::AdvisedAction;
-use storescope::model::{Facts, Outcome};
-use storescope::view_model::summary::{Invocation, ShellCommand, Summary, summary};
+use storescope_advice::{GuardDecision, GuardVerdict, OtherCopy, UnseenCause, UnseenLoss};
+use storescope_engine::Analysis;
+use storescope_language::keys;
+use storescope_model::facts;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::{Facts, Outcome};
+use storescope_view::summary::{Invocation, ShellCommand, Summary, summary};
 
 /// A line names this many logs.
 const MAX_NAMED_LOGS: usize = 5;

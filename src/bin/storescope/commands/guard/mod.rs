@@ -45,8 +45,8 @@ use std::sync::atomic::AtomicBool;
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
-use storescope::facts;
-use storescope::language::keys;
+use storescope_language::keys;
+use storescope_model::facts;
 
 /// The status of a held startup. It is that of fsck for "errors left uncorrected".
 const EXIT_HELD: u8 = 4;

@@ -2,9 +2,10 @@
 //!
 //! Kafka's recovery takes the error at that limit for damage, and empties the segment.
 
-use storescope::language::{Language, keys};
-use storescope::model::Outcome;
-use storescope::{Analysis, facts, input};
+use storescope_engine::{Analysis, input};
+use storescope_language::{Language, keys};
+use storescope_model::Outcome;
+use storescope_model::facts;
 
 /// Kafka keeps at least this many libraries and sockets open besides its segments.
 const OTHER_FILES: u64 = 64;

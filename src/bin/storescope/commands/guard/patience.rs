@@ -6,7 +6,7 @@ use crate::guard_options::WAIT_LIMIT;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
-use storescope::store::disk;
+use storescope_bytes::store::disk;
 
 /// A longer timeout could overflow the clock.
 pub const LONGEST_TIMEOUT: Duration = Duration::from_secs(u32::MAX as u64);

@@ -7,10 +7,11 @@ use crate::commands::repair::unattended::{self, Repairer, revert_command};
 use crate::exit::await_parent;
 use crate::marks::{Mark, RepairKind};
 use std::path::Path;
-use storescope::advice::{GuardVerdict, RepairRefusal};
-use storescope::language::keys;
-use storescope::view_model::results::plans::instructions;
-use storescope::{Analysis, facts};
+use storescope_advice::{GuardVerdict, RepairRefusal};
+use storescope_engine::Analysis;
+use storescope_language::keys;
+use storescope_model::facts;
+use storescope_view::results::plans::instructions;
 
 /// Applies the advised repair unless it needs an operator. Returns true if the store may have
 /// changed, so that the decision must be made again.

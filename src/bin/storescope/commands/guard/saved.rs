@@ -13,9 +13,9 @@ use crate::output_file::ensure_outside_stores;
 use sha2::{Digest, Sha256};
 use std::path::{Path, PathBuf};
 use std::{fs, io};
-use storescope::analysis::names_file_path;
-use storescope::store::Store;
-use storescope::{Analysis, GuardAnalysis};
+use storescope_bytes::store::Store;
+use storescope_engine::analysis::names_file_path;
+use storescope_engine::{Analysis, GuardAnalysis};
 
 const MAX_CAPSULES: usize = 20;
 /// A startup after this long a quiet time begins a new incident. Supervisors retry within minutes.
@@ -139,7 +139,7 @@ fn state_of(store: &Store, quick: &GuardAnalysis) -> Result<String, String> {
     }
     let outcome = quick.startup(&mut drop).map_err(text_of)?;
     digest.update(serde_json::to_vec(&(&outcome.marks, outcome.ledger)).map_err(text_of)?);
-    Ok(storescope::decode::hex(
+    Ok(storescope_bytes::decode::hex(
         &digest.finalize()[..STATE_DIGITS / 2],
     ))
 }

@@ -8,12 +8,12 @@ use crate::settings_file::{SettingsFile, apply_version, version_among};
 use crate::{flags, host};
 use std::path::{Path, PathBuf};
 use std::{fs, io};
-use storescope::broker::{BadRequest, RecoveryOptions};
-use storescope::facts;
-use storescope::input::SUPPORTED;
-use storescope::language::keys;
-use storescope::store::Store;
-use storescope::store::host::Host;
+use storescope_bytes::store::Store;
+use storescope_bytes::store::host::Host;
+use storescope_engine::input::SUPPORTED;
+use storescope_language::keys;
+use storescope_model::broker::{BadRequest, RecoveryOptions};
+use storescope_model::facts;
 
 /// Why the broker may use other files than those at the paths of the arguments.
 #[derive(Default)]

@@ -6,9 +6,9 @@ use crate::guard_options::ACCEPT_VARIABLE;
 use crate::marks::is_rewritten_by_images;
 use sha2::{Digest, Sha256};
 use std::path::{Path, PathBuf};
-use storescope::decode::hex;
-use storescope::facts;
-use storescope::language::{Language, keys};
+use storescope_bytes::decode::hex;
+use storescope_language::{Language, keys};
+use storescope_model::facts;
 use walkdir::WalkDir;
 
 const TOKEN_BYTES: usize = 8;

@@ -6,13 +6,14 @@ use crate::commands::plan::{plan_by_number, unrepaired_result};
 use crate::commands::{quick, screen};
 use crate::progress::with_read_progress;
 use crate::store_writer::Error;
-use storescope::language::keys;
-use storescope::model::Outcome;
-use storescope::model::result::advice::AdvisedAction;
-use storescope::model::result::basis::{Basis, Subject};
-use storescope::model::result::plan::{ExpectedPlanResult, Plan};
-use storescope::view_model::summary::DescribedStep;
-use storescope::{Analysis, facts};
+use storescope_engine::Analysis;
+use storescope_language::keys;
+use storescope_model::Outcome;
+use storescope_model::facts;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::basis::{Basis, Subject};
+use storescope_model::result::plan::{ExpectedPlanResult, Plan};
+use storescope_view::summary::DescribedStep;
 
 /// Plans are numbered from 1, best first.
 pub const BEST_PLAN_NUMBER: usize = 1;

@@ -8,9 +8,9 @@ use crate::store_writer::{Error, copy};
 use crate::terminal::EXIT_FAILED;
 use std::path::Path;
 use std::process::ExitCode;
-use storescope::facts;
-use storescope::language::escape::shell_word;
-use storescope::language::keys;
+use storescope_language::escape::shell_word;
+use storescope_language::keys;
+use storescope_model::facts;
 
 /// Prints an error. The status 3 promises that the store is as it was.
 pub fn report(args: &Args, error: Error) -> ExitCode {

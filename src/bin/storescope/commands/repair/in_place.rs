@@ -13,10 +13,10 @@ use crate::store_writer::undo_fit::{Direction, is_unrepaired};
 use crate::store_writer::{Disk, Error, Listing, StoreLocation, UndoFile, mark};
 use std::path::Path;
 use std::rc::Rc;
-use storescope::Analysis;
-use storescope::analysis::path_use;
-use storescope::language::keys;
-use storescope::model::result::plan::Plan;
+use storescope_engine::Analysis;
+use storescope_engine::analysis::path_use;
+use storescope_language::keys;
+use storescope_model::result::plan::Plan;
 
 /// A repair that has no undo file yet.
 pub struct NewRepair<'a> {

@@ -36,8 +36,9 @@ use report::Report;
 use result::{RepairResult, WrittenTo};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
-use storescope::language::keys;
-use storescope::{Analysis, facts};
+use storescope_engine::Analysis;
+use storescope_language::keys;
+use storescope_model::facts;
 use target::{Target, named_folders};
 
 type Result<T> = store_writer::Result<T>;

@@ -11,15 +11,16 @@ use crate::progress::with_read_progress;
 use crate::store_writer::{Error, UndoFile};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use storescope::broker::RecoveryOptions;
-use storescope::language::{Language, keys};
-use storescope::model::Finding;
-use storescope::model::edit::Edit;
-use storescope::model::ids::node_roles;
-use storescope::model::result::plan::Plan;
 use storescope::types::SimulationError;
-use storescope::view_model::results::plans as words;
-use storescope::{Analysis, facts};
+use storescope_engine::Analysis;
+use storescope_language::{Language, keys};
+use storescope_model::Finding;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::edit::Edit;
+use storescope_model::facts;
+use storescope_model::ids::node_roles;
+use storescope_model::result::plan::Plan;
+use storescope_view::results::plans as words;
 
 #[derive(Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]

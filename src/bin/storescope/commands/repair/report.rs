@@ -14,15 +14,15 @@ use crate::store_writer::{Error, Step, UndoFile, shown};
 use crate::terminal::{queue_note, terminal_width};
 use crate::wrap::wrap_line;
 use std::process::ExitCode;
-use storescope::advice::omit_intended_effects;
-use storescope::facts;
-use storescope::language::keys;
-use storescope::model::result::advice::{Advice, AdvisedAction};
-use storescope::model::result::outcome::SCHEMA;
-use storescope::model::{Fact, Facts};
-use storescope::report::script::properties_escapes;
-use storescope::view_model::results::plans as plan_text;
-use storescope::view_model::summary::summary;
+use storescope_advice::omit_intended_effects;
+use storescope_language::keys;
+use storescope_model::facts;
+use storescope_model::result::advice::{Advice, AdvisedAction};
+use storescope_model::result::outcome::SCHEMA;
+use storescope_model::{Fact, Facts};
+use storescope_view::report::script::properties_escapes;
+use storescope_view::results::plans as plan_text;
+use storescope_view::summary::summary;
 
 /// The output of one run.
 pub struct Report<'a> {

@@ -12,9 +12,9 @@ use crate::store_writer::Disk;
 use crate::store_writer::links::Link;
 use crate::store_writer::transaction::Written;
 use std::path::PathBuf;
-use storescope::broker::RecoveryOptions;
-use storescope::model::Outcome;
-use storescope::model::result::plan::Plan;
+use storescope_model::Outcome;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::result::plan::Plan;
 
 /// A repair that has been written and read back.
 pub struct RepairResult {

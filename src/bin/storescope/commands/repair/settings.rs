@@ -5,11 +5,11 @@ use super::target::Target;
 use crate::store_writer::Error;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use storescope::Analysis;
-use storescope::broker::repaired_copy::{PathEntry, PathSetting};
-use storescope::language::keys;
-use storescope::model::result::plan::Plan;
-use storescope::store::StorePath;
+use storescope_bytes::store::StorePath;
+use storescope_engine::Analysis;
+use storescope_language::keys;
+use storescope_model::broker::repaired_copy::{PathEntry, PathSetting};
+use storescope_model::result::plan::Plan;
 
 /// The path settings for a copy.
 #[derive(Default)]

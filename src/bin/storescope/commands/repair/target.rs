@@ -14,14 +14,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
-use storescope::analysis::path_use;
-use storescope::broker::repaired_copy::{CopyLayout, PlannedDirectory};
-use storescope::broker::staging::StagedBytes;
-use storescope::language::keys;
-use storescope::model::edit::Edit;
-use storescope::model::result::plan::Plan;
-use storescope::store::{ReadAt, Store, StorePath, disk};
-use storescope::{Analysis, facts};
+use storescope_bytes::store::{ReadAt, Store, StorePath, disk};
+use storescope_engine::Analysis;
+use storescope_engine::analysis::path_use;
+use storescope_language::keys;
+use storescope_model::broker::repaired_copy::{CopyLayout, PlannedDirectory};
+use storescope_model::broker::staging::StagedBytes;
+use storescope_model::edit::Edit;
+use storescope_model::facts;
+use storescope_model::result::plan::Plan;
 
 /// The files that a plan changes. All paths are relative to the input's root.
 pub struct Target<'a> {

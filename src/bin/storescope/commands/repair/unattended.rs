@@ -15,9 +15,9 @@ use crate::store_writer::transaction::Written;
 use crate::store_writer::undo_fit::Direction;
 use crate::store_writer::{Error, HostDisk, IoResultExt, Listing, side_files};
 use std::path::{Path, PathBuf};
-use storescope::Analysis;
-use storescope::advice::UnattendedRepair;
-use storescope::language::keys;
+use storescope_advice::UnattendedRepair;
+use storescope_engine::Analysis;
+use storescope_language::keys;
 
 pub use super::failure::revert_command;
 

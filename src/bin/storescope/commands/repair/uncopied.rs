@@ -10,17 +10,18 @@ use crate::progress::with_read_progress;
 use crate::store_writer::Error;
 use serde::Serialize;
 use std::path::PathBuf;
-use storescope::advice::ClusterDiagnosis;
-use storescope::broker::RecoveryOptions;
-use storescope::contents::replicas::{Refusal, ReplicaComparison};
-use storescope::language::{Language, keys};
-use storescope::model::Fact;
-use storescope::model::result::advice::AdvisedAction;
-use storescope::store::disk::common_folder;
-use storescope::view_model::cluster::advice::with_words;
-use storescope::view_model::cluster::words::{NODE_PLACEHOLDER, repair_command};
-use storescope::view_model::summary::ShellCommand;
-use storescope::{Analysis, facts};
+use storescope_advice::ClusterDiagnosis;
+use storescope_bytes::store::disk::common_folder;
+use storescope_engine::Analysis;
+use storescope_language::{Language, keys};
+use storescope_model::Fact;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::contents::replicas::{Refusal, ReplicaComparison};
+use storescope_model::facts;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_view::cluster::advice::with_words;
+use storescope_view::cluster::words::{NODE_PLACEHOLDER, repair_command};
+use storescope_view::summary::ShellCommand;
 
 /// A log of which the other nodes have more messages.
 #[derive(Serialize)]

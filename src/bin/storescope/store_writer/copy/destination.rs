@@ -14,7 +14,7 @@ use std::ffi::OsString;
 use std::fs::{self, File, TryLockError};
 use std::io::{self, Read, Seek};
 use std::path::{Path, PathBuf};
-use storescope::language::keys;
+use storescope_language::keys;
 use walkdir::WalkDir;
 
 const STAGING_FOLDER: &str = ".storescope-unfinished";

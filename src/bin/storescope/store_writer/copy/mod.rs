@@ -18,9 +18,9 @@ use super::transition::Transition;
 use destination::Destination;
 use std::collections::BTreeSet;
 use std::path::Path;
-use storescope::language::keys;
-use storescope::model::Progress;
-use storescope::store::Store;
+use storescope_bytes::store::Store;
+use storescope_language::keys;
+use storescope_model::Progress;
 use tree::Tree;
 
 /// The store that is copied.

@@ -14,11 +14,11 @@ use std::fs;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
-use storescope::language::keys;
-use storescope::model::Progress;
-use storescope::store::disk::current_metadata;
-use storescope::store::find::end_of_data;
-use storescope::store::{ReadAt, Store};
+use storescope_bytes::store::disk::current_metadata;
+use storescope_bytes::store::find::end_of_data;
+use storescope_bytes::store::{ReadAt, Store};
+use storescope_language::keys;
+use storescope_model::Progress;
 use walkdir::WalkDir;
 
 /// The mode of a file that is copied from an archive.

@@ -18,8 +18,8 @@ use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::{FileExt, PermissionsExt, lchown, symlink};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
-use storescope::analysis::PathUse;
-use storescope::store::StorePath;
+use storescope_bytes::store::StorePath;
+use storescope_engine::analysis::PathUse;
 use tempfile::TempDir;
 use walkdir::WalkDir;
 

@@ -8,8 +8,8 @@ use super::Transition;
 use std::collections::BTreeSet;
 use std::fs;
 use std::ops::Range;
-use storescope::facts;
-use storescope::language::keys;
+use storescope_language::keys;
+use storescope_model::facts;
 
 /// Returns true if each byte is zero, or equals the byte at its index in one of `versions`.
 fn is_mixture_of(bytes: &[u8], versions: &[Vec<u8>]) -> bool {

@@ -2,8 +2,8 @@
 
 use crate::js;
 use js_sys::{Array, Reflect};
-use storescope::view_model::compare::nodes::SERVED_STORE_SUFFIX;
-use storescope::view_model::navigation::drops::{self, Listing};
+use storescope_view::compare::nodes::SERVED_STORE_SUFFIX;
+use storescope_view::navigation::drops::{self, Listing};
 use wasm_bindgen::prelude::*;
 use web_sys::File;
 

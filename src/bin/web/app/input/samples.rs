@@ -16,8 +16,8 @@ use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use js_sys::{Array, Uint8Array};
 use serde::Deserialize;
-use storescope::course::essay::Essay;
-use storescope::view_model::navigation::route::{INLINE_PREFIX, StoreSource};
+use storescope_view::course::essay::Essay;
+use storescope_view::navigation::route::{INLINE_PREFIX, StoreSource};
 use wasm_bindgen::JsCast;
 use web_sys::{Blob, RequestInit, RequestRedirect, Response, Url};
 

@@ -8,7 +8,7 @@ use super::fs_handles;
 use crate::js;
 use crate::landing::drag_drop::DroppedOrPickedFiles;
 use js_sys::{Array, Function, Map, Promise};
-use storescope::model::result::preview;
+use storescope_model::result::preview;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{

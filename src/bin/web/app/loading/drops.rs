@@ -5,9 +5,9 @@ use crate::app::input::InputFiles;
 use crate::app::routing::Router;
 use crate::app::state::{LoadStage, Screen};
 use std::rc::Rc;
-use storescope::broker::RecoveryOptions;
-use storescope::view_model::navigation::drops::{self, DropAction};
-use storescope::view_model::navigation::route::{Route, StoreSource};
+use storescope_model::broker::RecoveryOptions;
+use storescope_view::navigation::drops::{self, DropAction};
+use storescope_view::navigation::route::{Route, StoreSource};
 
 /// The input that was open when files were dropped.
 pub struct EarlierInput {

@@ -24,12 +24,12 @@ use gloo::timers::callback::Timeout;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
-use storescope::broker::RecoveryOptions;
-use storescope::language::Language;
-use storescope::model::result::preview::StartupPreview;
-use storescope::protocol::{Request, Response, StoreSummary};
-use storescope::view_model::navigation::drops::DropAction;
-use storescope::view_model::navigation::route::{Route, StoreSource};
+use storescope_language::Language;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::result::preview::StartupPreview;
+use storescope_view::navigation::drops::DropAction;
+use storescope_view::navigation::route::{Route, StoreSource};
+use storescope_view::protocol::{Request, Response, StoreSummary};
 use yew::html::Scope;
 use yew::prelude::*;
 

@@ -7,13 +7,13 @@ use crate::app::state::{PtrEqRc, Screen};
 use crate::app::workers::WorkerRole;
 use crate::app::{AppMsg, query};
 use std::rc::Rc;
-use storescope::broker::RecoveryOptions;
-use storescope::contents::replicas::ReplicaComparison;
-use storescope::contents::rows::Explanation;
-use storescope::facts;
-use storescope::protocol::StoreSummary;
-use storescope::view_model::cluster::nodes::NodePlace;
-use storescope::view_model::navigation::route::{Route, View};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::contents::replicas::ReplicaComparison;
+use storescope_model::contents::rows::Explanation;
+use storescope_model::facts;
+use storescope_view::cluster::nodes::NodePlace;
+use storescope_view::navigation::route::{Route, View};
+use storescope_view::protocol::StoreSummary;
 
 /// The id of the explanation for a comparison whose worker has failed.
 const INTERRUPTED: &str = "interrupted";

@@ -188,7 +188,7 @@ mod tests {
     /// A reworded text would otherwise change the trials' verdicts without a sign.
     #[test]
     fn the_texts_have_every_phrase_that_a_trial_looks_for() {
-        let texts = texts_in(&workspace::root().join("src/language/texts"));
+        let texts = texts_in(&workspace::root().join("crates/texts/data"));
         let texts = (texts.replace('`', ""))
             .replace("[[{bound} ]]", "at least ")
             .replace("{amount}", "at least")

@@ -5,9 +5,9 @@
 //! newline starts an exception. The `{file}` slot holds a file name that every store has; all other
 //! text slots hold user data.
 
-use crate::model::replay::trace::LogLevel;
-use crate::rocketmq::release::SupportedRelease;
-use crate::server_log;
+use crate::release::SupportedRelease;
+use storescope_model::replay::trace::LogLevel;
+use storescope_model::server_log;
 
 /// A log statement of the broker, with its wordings in all releases.
 pub type BrokerLogStatement = server_log::LogEvent<SupportedRelease>;

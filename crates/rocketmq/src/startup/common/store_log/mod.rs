@@ -9,13 +9,13 @@ pub(crate) mod lines;
 mod records;
 
 use super::mapped_file_queue::MappedFileQueue;
-use crate::decode::calendar::{self, DAY_MS};
-use crate::facts;
-use crate::model::Facts;
-use crate::model::replay::trace::LogLine;
-use crate::rocketmq::release::SupportedRelease;
-use crate::server_log::{PendingLogLines, fill_template};
+use crate::release::SupportedRelease;
 use lines::{BrokerLogStatement, ReleaseLogWording};
+use storescope_bytes::decode::calendar::{self, DAY_MS};
+use storescope_model::Facts;
+use storescope_model::facts;
+use storescope_model::replay::trace::LogLine;
+use storescope_model::server_log::{PendingLogLines, fill_template};
 
 /// Collects the simulated broker's log lines until they are attached to a recovery step. Optionally
 /// also keeps a transcript of all lines.
@@ -157,7 +157,7 @@ pub(crate) fn format_timestamp(ms: i64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::versions::release::ReleaseRuleSet as _;
+    use storescope_model::versions::release::ReleaseRuleSet as _;
 
     #[test]
     fn repeated_line_is_kept_three_times_and_then_counted() {

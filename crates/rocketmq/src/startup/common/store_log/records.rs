@@ -1,22 +1,17 @@
 //! The log lines that `CommitLog#checkMessageAndReturnSize` prints for an invalid record.
 
 use super::lines;
-use crate::decode::num::i32_bits;
-use crate::facts;
-use crate::model::{Fact, Facts};
-use crate::rocketmq::format::message::BODY_CRC_AT;
-use crate::rocketmq::startup::StartupContext;
-use crate::rocketmq::startup::record::reject::RejectReason;
-use crate::store::StorePath;
+use crate::format::message::BODY_CRC_AT;
+use crate::startup::StartupContext;
+use crate::startup::record::reject::RejectReason;
+use storescope_bytes::decode::num::i32_bits;
+use storescope_bytes::store::StorePath;
+use storescope_model::facts;
+use storescope_model::{Fact, Facts};
 
 impl StartupContext<'_> {
     /// Prints the log line, if any, for the invalid record at `position` in a commit log file.
-    pub(in crate::rocketmq) fn print_reject(
-        &mut self,
-        path: &StorePath,
-        position: u64,
-        reject: &RejectReason,
-    ) {
+    pub(crate) fn print_reject(&mut self, path: &StorePath, position: u64, reject: &RejectReason) {
         let (line, facts) = match reject {
             RejectReason::NothingWritten => (&lines::ILLEGAL_MAGIC, facts! { magic = "0" }),
             RejectReason::Magic { found } => {

@@ -13,8 +13,8 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Duration;
-use storescope::cluster::peer::Request;
-use storescope::model::Progress;
+use storescope_engine::cluster::peer::Request;
+use storescope_model::Progress;
 
 /// How long to wait for the first order, which brings the user's own timeout.
 const FIRST_TIMEOUT: Duration = Duration::from_secs(60);

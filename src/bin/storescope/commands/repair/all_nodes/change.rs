@@ -16,14 +16,14 @@ use crate::store_writer::undo_fit::Direction;
 use crate::store_writer::{Error, HostDisk, IoResultExt, Listing, side_files};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use storescope::Analysis;
-use storescope::analysis::NodeRepair;
-use storescope::broker::RecoveryOptions;
-use storescope::language::keys;
-use storescope::model::edit::Edit;
-use storescope::model::result::plan::Plan;
-use storescope::store::Store;
-use storescope::store::spliced::FileSlice;
+use storescope_bytes::store::Store;
+use storescope_bytes::store::spliced::FileSlice;
+use storescope_engine::Analysis;
+use storescope_engine::analysis::NodeRepair;
+use storescope_language::keys;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::edit::Edit;
+use storescope_model::result::plan::Plan;
 
 /// Returns when all nodes have come as far as this one.
 type Wait<'w> = &'w dyn Fn() -> Result<()>;

@@ -25,13 +25,13 @@ use crate::repair_mode::Mode;
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::process::ExitCode;
-use storescope::advice::ClusterDiagnosis;
-use storescope::analysis::nodes::Equalizer;
-use storescope::cluster::peer::{Detail, Peer, Result, as_peers, garbled};
-use storescope::contents::rows::Explanation;
-use storescope::facts;
-use storescope::language::keys;
-use storescope::model::Fact;
+use storescope_advice::ClusterDiagnosis;
+use storescope_engine::analysis::nodes::Equalizer;
+use storescope_engine::cluster::peer::{Detail, Peer, Result, as_peers, garbled};
+use storescope_language::keys;
+use storescope_model::Fact;
+use storescope_model::contents::rows::Explanation;
+use storescope_model::facts;
 
 pub fn run(args: &Args) -> ExitCode {
     let folder = match &args.repair_mode {

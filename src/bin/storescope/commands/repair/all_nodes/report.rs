@@ -12,13 +12,13 @@ use serde_json::json;
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::process::ExitCode;
-use storescope::advice::ClusterDiagnosis;
-use storescope::contents::replicas::ReplicaComparison;
-use storescope::contents::rows::Explanation;
-use storescope::facts;
-use storescope::language::{Sentence, keys};
-use storescope::view_model::cluster::words::repair_command;
-use storescope::view_model::summary::{self, DescribedStep, Invocation, ShellCommand};
+use storescope_advice::ClusterDiagnosis;
+use storescope_language::{Sentence, keys};
+use storescope_model::contents::replicas::ReplicaComparison;
+use storescope_model::contents::rows::Explanation;
+use storescope_model::facts;
+use storescope_view::cluster::words::repair_command;
+use storescope_view::summary::{self, DescribedStep, Invocation, ShellCommand};
 
 type Records = BTreeMap<usize, RepairRecord>;
 

@@ -1,9 +1,9 @@
 //! Shows which groups have consumed the selected message.
 
 use crate::app::views::{ViewProps, sentence};
-use storescope::contents::rows::MessageRow;
-use storescope::language::keys;
-use storescope::view_model::browse::consumed_by;
+use storescope_language::keys;
+use storescope_model::contents::rows::MessageRow;
+use storescope_view::browse::consumed_by;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

@@ -4,10 +4,10 @@
 use crate::app::query;
 use crate::app::views::ViewProps;
 use std::collections::BTreeMap;
-use storescope::contents::log_records::{LogWindow, WindowRequest};
-use storescope::model::replay::map::{LaneKind, MapFile};
-use storescope::model::result::outcome::FileFate;
-use storescope::store::{ReadError, StorePath};
+use storescope_bytes::store::{ReadError, StorePath};
+use storescope_model::contents::log_records::{LogWindow, WindowRequest};
+use storescope_model::replay::map::{LaneKind, MapFile};
+use storescope_model::result::outcome::FileFate;
 use yew::prelude::*;
 
 /// A file that begins with damage is searched for its first message, which can take as long as

@@ -4,13 +4,13 @@
 use crate::app::views::ViewProps;
 use crate::app::views::widgets::byte_fields::format_field_value;
 use crate::app::views::widgets::clipboard;
-use storescope::contents::rows::{MessageDetails, PayloadPart};
-use storescope::decode::Value;
-use storescope::decode::num::long_of;
-use storescope::facts;
-use storescope::language::{Language, keys, numbers};
-use storescope::view_model::browse::{byte_rows, payload};
-use storescope::view_model::common::broker_terms;
+use storescope_bytes::decode::Value;
+use storescope_bytes::decode::num::long_of;
+use storescope_language::{Language, keys, numbers};
+use storescope_model::contents::rows::{MessageDetails, PayloadPart};
+use storescope_model::facts;
+use storescope_view::browse::{byte_rows, payload};
+use storescope_view::common::broker_terms;
 use yew::prelude::*;
 
 /// A tab of the message panel.

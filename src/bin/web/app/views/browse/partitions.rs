@@ -8,16 +8,16 @@ use crate::app::views::widgets::virtual_table::{
     self, RowMove, ScrollState, TableColumn, VirtualTable, render_virtual_table,
 };
 use crate::app::views::{ViewProps, sentence};
-use storescope::decode::num::long_of;
-use storescope::facts;
-use storescope::language::{keys, numbers};
-use storescope::model::result::outcome::BeforeAfter;
-use storescope::model::result::partition::{PartitionFate, PartitionVerdict};
-use storescope::model::{Location, Step};
-use storescope::store::StorePath;
-use storescope::view_model::browse::partitions::{self, PartitionDrawing, PartitionFilter};
-use storescope::view_model::common::steps;
-use storescope::view_model::navigation::route::{Navigation, View};
+use storescope_bytes::decode::num::long_of;
+use storescope_bytes::store::StorePath;
+use storescope_language::{keys, numbers};
+use storescope_model::facts;
+use storescope_model::result::outcome::BeforeAfter;
+use storescope_model::result::partition::{PartitionFate, PartitionVerdict};
+use storescope_model::{Location, Step};
+use storescope_view::browse::partitions::{self, PartitionDrawing, PartitionFilter};
+use storescope_view::common::steps;
+use storescope_view::navigation::route::{Navigation, View};
 use yew::prelude::*;
 
 /// The maximum number of steps listed for a partition.

@@ -3,17 +3,17 @@
 
 use crate::app::views::widgets::table_head::render_table_head;
 use crate::app::views::{ViewProps, sentence};
-use storescope::contents::rows::{
+use storescope_bytes::decode::num::long_of;
+use storescope_bytes::decode::{FieldTree, Value};
+use storescope_language::{Language, keys, numbers};
+use storescope_model::Location;
+use storescope_model::contents::rows::{
     Explanation, FetchResponse, HashChainEntry, IndexFileSearch, KeyMatch, KeyQueryResult,
     PullResponse, PulledEntry, RowFate, TargetMessage,
 };
-use storescope::decode::num::long_of;
-use storescope::decode::{FieldTree, Value};
-use storescope::facts;
-use storescope::language::{Language, keys, numbers};
-use storescope::model::Location;
-use storescope::model::replay::trace::StoreSnapshotPoint;
-use storescope::view_model::navigation::route::View;
+use storescope_model::facts;
+use storescope_model::replay::trace::StoreSnapshotPoint;
+use storescope_view::navigation::route::View;
 use yew::prelude::*;
 
 /// The size of one entry of a RocketMQ consume queue.

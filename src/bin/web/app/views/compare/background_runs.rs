@@ -7,13 +7,13 @@ use crate::app::query_sender::ComparisonWorkerEvent;
 use crate::app::state::{LoadedStore, PtrEqRc};
 use crate::app::views::ViewProps;
 use std::collections::{BTreeMap, VecDeque};
-use storescope::lab::WhatIf;
-use storescope::language::Language;
-use storescope::model::result::outcome::EndKind;
-use storescope::model::result::plan::{Plan, Repair};
-use storescope::report::script::Script;
-use storescope::view_model::compare::release_chips::{self, ReleaseDifferences};
-use storescope::view_model::compare::side_by_side::RecoveryComparison;
+use storescope_language::Language;
+use storescope_model::result::outcome::EndKind;
+use storescope_model::result::plan::{Plan, Repair};
+use storescope_model::what_if::WhatIf;
+use storescope_view::compare::release_chips::{self, ReleaseDifferences};
+use storescope_view::compare::side_by_side::RecoveryComparison;
+use storescope_view::report::script::Script;
 use yew::Callback;
 
 /// Stores up to this size are compared across releases automatically. Each comparison reads the

@@ -7,11 +7,11 @@ use crate::app::query;
 use crate::app::state::LoadedStore;
 use crate::app::views::ViewProps;
 use std::rc::Rc;
-use storescope::broker::RecoveryOptions;
-use storescope::lab::WhatIf;
-use storescope::language::keys;
-use storescope::protocol::StoreSummary;
-use storescope::view_model::compare::side_by_side::RecoveryComparison;
+use storescope_language::keys;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::what_if::WhatIf;
+use storescope_view::compare::side_by_side::RecoveryComparison;
+use storescope_view::protocol::StoreSummary;
 use yew::prelude::*;
 
 /// Renders the drop zone for the other store, and then the comparison.

@@ -3,15 +3,15 @@
 use crate::app::views::ViewProps;
 use crate::app::views::widgets::grouped_table::{Column, Row, Rows};
 use crate::app::views::widgets::legend::fill_for_tone;
-use storescope::decode::num::long_of;
-use storescope::facts;
-use storescope::language::{Sentence, keys, numbers};
-use storescope::model::Outcome;
-use storescope::view_model::Tone;
-use storescope::view_model::compare::release_chips::is_simulated_with_any_release;
-use storescope::view_model::compare::side_by_side::startup_result_label;
-use storescope::view_model::compare::versions::{self, VersionResult};
-use storescope::view_model::results::amounts::{Amounts, amounts};
+use storescope_bytes::decode::num::long_of;
+use storescope_language::{Sentence, keys, numbers};
+use storescope_model::Outcome;
+use storescope_model::facts;
+use storescope_view::Tone;
+use storescope_view::compare::release_chips::is_simulated_with_any_release;
+use storescope_view::compare::side_by_side::startup_result_label;
+use storescope_view::compare::versions::{self, VersionResult};
+use storescope_view::results::amounts::{Amounts, amounts};
 use yew::prelude::*;
 
 /// The groups of versions that recover alike, with the results that have arrived.

@@ -11,13 +11,13 @@ use crate::app::views::sentence::render_sentence;
 use crate::app::views::widgets::grouped_table::{GroupedTable, use_folding};
 use crate::app::views::widgets::release_picker::{self, selected_release};
 use crate::app::views::widgets::table_screen::{TableScreen, render_folded};
-use storescope::facts;
-use storescope::language::{Sentence, keys};
-use storescope::model::Step;
-use storescope::view_model::common::steps;
-use storescope::view_model::compare::side_by_side::describe_differences;
-use storescope::view_model::navigation::route::{Navigation, View};
-use storescope::view_model::summary::consequence;
+use storescope_language::{Sentence, keys};
+use storescope_model::Step;
+use storescope_model::facts;
+use storescope_view::common::steps;
+use storescope_view::compare::side_by_side::describe_differences;
+use storescope_view::navigation::route::{Navigation, View};
+use storescope_view::summary::consequence;
 use yew::prelude::*;
 
 /// Lists the results, and explains how the selected version differs from the shown one.

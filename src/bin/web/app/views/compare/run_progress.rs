@@ -2,8 +2,8 @@
 
 use super::background_runs::{BackgroundJob, BackgroundRunMsg};
 use crate::app::views::ViewProps;
-use storescope::facts;
-use storescope::language::keys;
+use storescope_language::keys;
+use storescope_model::facts;
 use yew::prelude::*;
 
 /// The properties of a view that starts background simulations, such as those of other releases or

@@ -10,12 +10,12 @@ use crate::app::views::widgets::form::drop_handler;
 use crate::app::worker_link::{WorkerConnection, WorkerEvent};
 use crate::landing::picker::render_file_pickers;
 use std::rc::Rc;
-use storescope::broker::RecoveryOptions;
-use storescope::facts;
-use storescope::language::{Language, keys};
-use storescope::protocol::{OutcomeDetail, Response, StoreSummary};
-use storescope::view_model::compare::nodes::SERVED_STORE_SUFFIX;
-use storescope::view_model::navigation::route::{Route, StoreSource};
+use storescope_language::{Language, keys};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::facts;
+use storescope_view::compare::nodes::SERVED_STORE_SUFFIX;
+use storescope_view::navigation::route::{Route, StoreSource};
+use storescope_view::protocol::{OutcomeDetail, Response, StoreSummary};
 use yew::prelude::*;
 
 /// The query to run on the second store, and how to render its reply.

@@ -2,16 +2,16 @@
 //! linked to the timeline.
 
 use crate::app::views::{ViewProps, sentence};
-use storescope::decode::num::long_len;
-use storescope::facts;
-use storescope::language::{Language, keys};
-use storescope::model::Step;
-use storescope::view_model::common::steps;
-use storescope::view_model::compare::side_by_side::{
+use storescope_bytes::decode::num::long_len;
+use storescope_language::{Language, keys};
+use storescope_model::Step;
+use storescope_model::facts;
+use storescope_view::common::steps;
+use storescope_view::compare::side_by_side::{
     self, ComparisonRow, DivergentStep, RecoveryComparison,
 };
-use storescope::view_model::navigation::route::{Navigation, Route};
-use storescope::view_model::summary::consequence;
+use storescope_view::navigation::route::{Navigation, Route};
+use storescope_view::summary::consequence;
 use yew::prelude::*;
 
 /// The right column: its label, its comparison with the shown recovery, and the route that opens

@@ -5,9 +5,9 @@ use crate::app::query;
 use crate::app::views::ViewProps;
 use crate::app::views::widgets::table_head::render_table_head;
 use crate::app::views::widgets::table_screen::render_folded;
-use storescope::facts;
-use storescope::language::keys;
-use storescope::model::versions::matrix::{ReleaseTestResult, TestedRelease};
+use storescope_language::keys;
+use storescope_model::facts;
+use storescope_model::versions::matrix::{ReleaseTestResult, TestedRelease};
 use yew::prelude::*;
 
 const COLUMN_KEYS: [&str; 5] = [

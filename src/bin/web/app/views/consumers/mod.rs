@@ -13,11 +13,11 @@ use crate::app::input;
 use crate::app::state::PtrEqRc;
 use other_node::NodeComparison;
 use rows::Listing;
-use storescope::contents::consumer_offsets::ConsumerOffsets;
-use storescope::language::keys;
-use storescope::view_model::navigation::route::View;
-use storescope::view_model::results::groups;
-use storescope::view_model::results::reconcile::describe_consumer_totals;
+use storescope_language::keys;
+use storescope_model::contents::consumer_offsets::ConsumerOffsets;
+use storescope_view::navigation::route::View;
+use storescope_view::results::groups;
+use storescope_view::results::reconcile::describe_consumer_totals;
 use yew::prelude::*;
 
 /// The component of the Consumers view.

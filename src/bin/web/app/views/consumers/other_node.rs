@@ -8,13 +8,13 @@ use crate::app::views::compare::second_store::SecondStoreComparison;
 use crate::app::views::sentence;
 use crate::app::views::widgets::list_notes::render_hidden_count;
 use std::rc::Rc;
-use storescope::broker::RecoveryOptions;
-use storescope::contents::consumer_offsets::ConsumerOffsets;
-use storescope::contents::node_pair::{GroupPair, NodePairComparison, QueuePair};
-use storescope::contents::rows::Explanation;
-use storescope::language::{Language, keys, numbers};
-use storescope::view_model::compare::nodes;
-use storescope::view_model::navigation::route::StoreSource;
+use storescope_language::{Language, keys, numbers};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::contents::consumer_offsets::ConsumerOffsets;
+use storescope_model::contents::node_pair::{GroupPair, NodePairComparison, QueuePair};
+use storescope_model::contents::rows::Explanation;
+use storescope_view::compare::nodes;
+use storescope_view::navigation::route::StoreSource;
 use yew::prelude::*;
 
 /// The text keys of the two nodes' names, the open node first.

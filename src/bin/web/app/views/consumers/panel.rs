@@ -4,13 +4,13 @@ use super::rows::{Subject, describe_range};
 use crate::app::views::ViewProps;
 use crate::app::views::sentence::render_sentence;
 use crate::app::views::widgets::finding::{render_finding, render_findings};
-use storescope::contents::consumer_offsets::ConsumerOffsets;
-use storescope::language::{Language, Sentence, keys};
-use storescope::model::Facts;
-use storescope::model::result::outcome::BrokerUsed;
-use storescope::view_model::common::broker_terms::key_for_broker;
-use storescope::view_model::results::consumer_offsets::{group_details, queue_details};
-use storescope::view_model::results::groups::GroupQueue;
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::Facts;
+use storescope_model::contents::consumer_offsets::ConsumerOffsets;
+use storescope_model::result::outcome::BrokerUsed;
+use storescope_view::common::broker_terms::key_for_broker;
+use storescope_view::results::consumer_offsets::{group_details, queue_details};
+use storescope_view::results::groups::GroupQueue;
 use yew::prelude::*;
 
 /// Explains `subject`, and says which files the committed offsets are from.

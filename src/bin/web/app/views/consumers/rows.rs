@@ -2,14 +2,14 @@
 
 use crate::app::views::ViewProps;
 use crate::app::views::widgets::grouped_table::{Column, Row, Rows};
-use storescope::contents::consumer_offsets::{ConsumerOffsets, MessageSpan, QueueEnds};
-use storescope::decode::num::long_of;
-use storescope::facts;
-use storescope::language::{Language, Sentence, keys, numbers};
-use storescope::model::{Finding, Outcome, Severity};
-use storescope::view_model::common::broker_terms::{broker_text, is_internal_topic};
-use storescope::view_model::results::consumer_offsets::{ConsumerOffsetDrawing, incidents, ruler};
-use storescope::view_model::results::groups::{
+use storescope_bytes::decode::num::long_of;
+use storescope_language::{Language, Sentence, keys, numbers};
+use storescope_model::contents::consumer_offsets::{ConsumerOffsets, MessageSpan, QueueEnds};
+use storescope_model::facts;
+use storescope_model::{Finding, Outcome, Severity};
+use storescope_view::common::broker_terms::{broker_text, is_internal_topic};
+use storescope_view::results::consumer_offsets::{ConsumerOffsetDrawing, incidents, ruler};
+use storescope_view::results::groups::{
     ConsumerGroup, ConsumerState, GroupQueue, consumer_groups_under_plans,
 };
 use yew::prelude::*;

@@ -3,8 +3,8 @@
 use crate::landing::preferences;
 use crate::landing::render_sample_card;
 use crate::landing::samples::{LessonTitle, Sample};
-use storescope::facts;
-use storescope::language::{Language, keys};
+use storescope_language::{Language, keys};
+use storescope_model::facts;
 use yew::prelude::*;
 
 /// Returns the id, the name and the description of each page of the course.

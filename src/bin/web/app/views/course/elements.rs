@@ -2,7 +2,7 @@
 
 use crate::app::views::widgets::form::input_value;
 use std::rc::Rc;
-use storescope::view_model::essay::{Action, Node};
+use storescope_view::essay::{Action, Node};
 use yew::html::{onclick, oninput};
 use yew::prelude::*;
 use yew::virtual_dom::VTag;

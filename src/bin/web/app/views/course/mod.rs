@@ -26,13 +26,13 @@ use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use score::Scores;
 use simulations::Simulations;
-use storescope::course::control::Control;
-use storescope::course::essay::Essay;
-use storescope::course::scene::Scene;
-use storescope::language::{Language, fetched, keys};
-use storescope::view_model::essay::{Action, CoursePage, LessonLink};
-use storescope::view_model::navigation::course::CourseRoute;
-use storescope::view_model::navigation::route::{Navigation, Route};
+use storescope_language::{Language, fetched, keys};
+use storescope_view::course::control::Control;
+use storescope_view::course::essay::Essay;
+use storescope_view::course::scene::Scene;
+use storescope_view::essay::{Action, CoursePage, LessonLink};
+use storescope_view::navigation::course::CourseRoute;
+use storescope_view::navigation::route::{Navigation, Route};
 use yew::prelude::*;
 
 /// How long playback shows a step, which is enough to read its sentence.

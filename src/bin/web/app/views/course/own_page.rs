@@ -4,9 +4,9 @@ use crate::app::views::widgets::focus::element_by_id;
 use crate::js;
 use crate::landing::preferences::PRERENDERED_ID;
 use gloo::utils::{document, history, window};
-use storescope::course::essay::Essay;
-use storescope::facts;
-use storescope::language::{Language, keys};
+use storescope_language::{Language, keys};
+use storescope_model::facts;
+use storescope_view::course::essay::Essay;
 use wasm_bindgen::JsValue;
 
 /// Returns true while the built essay hides the application.

@@ -1,8 +1,8 @@
 //! Saves the score of each essay's exercises in the browser.
 
 use crate::landing::preferences::{read_setting, write_setting};
-use storescope::course::essay::Essay;
-use storescope::course::question::Score;
+use storescope_view::course::essay::Essay;
+use storescope_view::course::question::Score;
 
 /// Both scores. They also count if the browser allows no storage.
 pub struct Scores([Score; 2]);

@@ -6,9 +6,9 @@ use crate::app::state::FailureCause;
 use crate::app::worker_link::{WorkerConnection, WorkerEvent};
 use std::collections::BTreeMap;
 use std::rc::Rc;
-use storescope::course::scene::Scene;
-use storescope::protocol::Response;
-use storescope::view_model::essay::Simulated;
+use storescope_view::course::scene::Scene;
+use storescope_view::essay::Simulated;
+use storescope_view::protocol::Response;
 use yew::Callback;
 
 #[derive(Default)]

@@ -5,10 +5,10 @@ use super::{load_essays, render_node};
 use crate::app::state::FailureCause;
 use crate::app::views::widgets::failure::failure_message;
 use crate::app::worker_link::WorkerEvent;
-use storescope::course::essay::{Essay, Section};
-use storescope::course::scene::Scene;
-use storescope::language::{Language, fetched, keys};
-use storescope::view_model::essay::{Node, result_only};
+use storescope_language::{Language, fetched, keys};
+use storescope_view::course::essay::{Essay, Section};
+use storescope_view::course::scene::Scene;
+use storescope_view::essay::{Node, result_only};
 use yew::prelude::*;
 
 /// Both figures damage the third payment.

@@ -3,12 +3,12 @@
 use crate::app::views::sentence::render_sentence;
 use crate::app::views::widgets::form::select_value;
 use crate::app::views::{CoursePlace, ViewProps};
-use storescope::course::essay::Section;
-use storescope::course::scene::Scene;
-use storescope::facts;
-use storescope::language::keys;
-use storescope::view_model::navigation::course::CourseRoute;
-use storescope::view_model::navigation::route::{Navigation, Route};
+use storescope_language::keys;
+use storescope_model::facts;
+use storescope_view::course::essay::Section;
+use storescope_view::course::scene::Scene;
+use storescope_view::navigation::course::CourseRoute;
+use storescope_view::navigation::route::{Navigation, Route};
 use yew::prelude::*;
 
 /// Renders the way back to the lesson's section, its number, the list of all lessons, and the

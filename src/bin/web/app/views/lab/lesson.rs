@@ -14,18 +14,18 @@ use crate::app::views::widgets::tracks::TracksView;
 use crate::app::views::{ViewProps, send_query, sentence};
 use crate::landing::preferences;
 use serde_json::Value;
-use storescope::broker::RecoveryOptions;
-use storescope::course::essay::precedes_checkpoint;
-use storescope::course::lesson::{
+use storescope_language::{Language, Sentence, keys, sentence as template};
+use storescope_model::Facts;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::facts;
+use storescope_model::replay::map::StoreStateAtStep;
+use storescope_view::course::essay::precedes_checkpoint;
+use storescope_view::course::lesson::{
     AnswerChoice, Lesson as LessonContent, LocalizedText, SuggestedStoreEdits,
 };
-use storescope::facts;
-use storescope::language::{Language, Sentence, keys, sentence as template};
-use storescope::model::Facts;
-use storescope::model::replay::map::StoreStateAtStep;
-use storescope::view_model::essay::real_queue;
-use storescope::view_model::navigation::route::{Navigation, View};
-use storescope::view_model::prediction;
+use storescope_view::essay::real_queue;
+use storescope_view::navigation::route::{Navigation, View};
+use storescope_view::prediction;
 use web_sys::Element;
 use yew::prelude::*;
 

@@ -3,11 +3,11 @@
 
 use crate::app::views::ViewProps;
 use crate::app::views::widgets::form::input_value;
-use storescope::broker::RecoveryOptions;
-use storescope::language::keys;
-use storescope::model::lab_action::{SimulatedMessageSpec, SimulatedWriteOrFault, WriteStage};
-use storescope::view_model::navigation::lab;
-use storescope::view_model::navigation::route::Route;
+use storescope_language::keys;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::lab_action::{SimulatedMessageSpec, SimulatedWriteOrFault, WriteStage};
+use storescope_view::navigation::lab;
+use storescope_view::navigation::route::Route;
 use yew::prelude::*;
 
 /// A text field of the form.

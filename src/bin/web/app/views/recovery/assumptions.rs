@@ -4,13 +4,13 @@ use crate::app::views::ViewProps;
 use crate::app::views::shell::workbench::Dialog;
 use crate::app::views::widgets::form::{select_value, use_select_value};
 use crate::app::views::widgets::release_picker::ReleasePicker;
-use storescope::broker::RecoveryOptions;
-use storescope::facts;
-use storescope::language::{Language, keys, numbers};
-use storescope::model::result::basis::Basis;
-use storescope::view_model::navigation::route::View;
-use storescope::view_model::results::startup_time::last_known_write;
-use storescope::view_model::summary::{Summary, role_label};
+use storescope_language::{Language, keys, numbers};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::facts;
+use storescope_model::result::basis::Basis;
+use storescope_view::navigation::route::View;
+use storescope_view::results::startup_time::last_known_write;
+use storescope_view::summary::{Summary, role_label};
 use yew::prelude::*;
 
 pub fn render_assumptions(view: &ViewProps, summary: Option<&Summary>) -> Html {

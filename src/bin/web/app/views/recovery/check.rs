@@ -7,14 +7,14 @@ use crate::app::query;
 use crate::app::state::PtrEqRc;
 use crate::app::views::ViewProps;
 use crate::app::views::sentence::render_sentence;
-use storescope::language::keys;
-use storescope::model::result::basis::{Basis, PremiseState};
-use storescope::model::result::check_report::CheckReport;
-use storescope::model::result::claim::ClaimState;
-use storescope::model::result::outcome::LARGE_LOG_BYTES;
-use storescope::view_model::navigation::route::View;
-use storescope::view_model::problems::{describe_claims, describe_extent};
-use storescope::view_model::summary::Summary;
+use storescope_language::keys;
+use storescope_model::result::basis::{Basis, PremiseState};
+use storescope_model::result::check_report::CheckReport;
+use storescope_model::result::claim::ClaimState;
+use storescope_model::result::outcome::LARGE_LOG_BYTES;
+use storescope_view::navigation::route::View;
+use storescope_view::problems::{describe_claims, describe_extent};
+use storescope_view::summary::Summary;
 use yew::prelude::*;
 
 /// The check that reads every byte of the store.

@@ -9,14 +9,14 @@ use super::problems::Problems;
 use super::{assumptions, steps, verdict};
 use crate::app::cluster::Cluster;
 use crate::app::state::PtrEqRc;
-use storescope::contents::replicas::ReplicaComparison;
-use storescope::facts;
-use storescope::language::{Language, keys};
-use storescope::model::result::advice::AdvisedAction;
-use storescope::view_model::compare::replicas;
-use storescope::view_model::diagram;
-use storescope::view_model::navigation::route::{Navigation, Route};
-use storescope::view_model::summary::{DescribedStep, Summary};
+use storescope_language::{Language, keys};
+use storescope_model::contents::replicas::ReplicaComparison;
+use storescope_model::facts;
+use storescope_model::result::advice::AdvisedAction;
+use storescope_view::compare::replicas;
+use storescope_view::diagram;
+use storescope_view::navigation::route::{Navigation, Route};
+use storescope_view::summary::{DescribedStep, Summary};
 use yew::prelude::*;
 
 /// The maximum number of rows in the table. The `storescope replicas` command prints them all.

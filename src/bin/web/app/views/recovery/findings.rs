@@ -4,12 +4,12 @@
 use crate::app::views::ViewProps;
 use crate::app::views::sentence::render_sentence;
 use crate::app::views::widgets::finding::{render_evidence, render_finding, render_findings};
-use storescope::decode::num::long_of;
-use storescope::facts;
-use storescope::language::{keys, numbers};
-use storescope::model::Finding;
-use storescope::view_model::navigation::route::View;
-use storescope::view_model::problems::{FindingsByProblem, ListedProblem, SimilarFindings};
+use storescope_bytes::decode::num::long_of;
+use storescope_language::{keys, numbers};
+use storescope_model::Finding;
+use storescope_model::facts;
+use storescope_view::navigation::route::View;
+use storescope_view::problems::{FindingsByProblem, ListedProblem, SimilarFindings};
 use yew::prelude::*;
 
 /// The maximum number of findings shown of one kind. There may be thousands, because every unknown
@@ -60,7 +60,7 @@ fn heading_key(problem: &ListedProblem) -> &'static str {
     if problem.class.is_serious() {
         keys::RESULT_WARNINGS
     } else {
-        problem.class.heading_key()
+        storescope_view::problems::heading_key(problem.class)
     }
 }
 

@@ -9,12 +9,12 @@ use crate::app::views::compare::side_by_side_table::{ComparedRecovery, render_si
 use crate::app::views::widgets::form::input_value;
 use crate::app::views::widgets::release_picker::ReleasePicker;
 use std::collections::BTreeSet;
-use storescope::lab::WhatIf;
-use storescope::language::keys;
-use storescope::model::edit::Edit;
-use storescope::model::result::plan::Repair;
-use storescope::store::StorePath;
-use storescope::view_model::results::plans as plan_text;
+use storescope_bytes::store::StorePath;
+use storescope_language::keys;
+use storescope_model::edit::Edit;
+use storescope_model::result::plan::Repair;
+use storescope_model::what_if::WhatIf;
+use storescope_view::results::plans as plan_text;
 use yew::prelude::*;
 
 /// An edit of the form, or its submission.

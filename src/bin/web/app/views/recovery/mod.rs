@@ -18,11 +18,11 @@ mod wanted_input;
 
 use super::ViewProps;
 use super::timeline::{Surroundings, TimelineView, route_to_problem};
-use storescope::language::keys;
-use storescope::view_model::Tone;
-use storescope::view_model::navigation::route::{Route, View};
-use storescope::view_model::problems::FindingsByProblem;
-use storescope::view_model::summary::Summary;
+use storescope_language::keys;
+use storescope_view::Tone;
+use storescope_view::navigation::route::{Route, View};
+use storescope_view::problems::FindingsByProblem;
+use storescope_view::summary::Summary;
 use yew::prelude::*;
 
 /// The component of the screen. Several nodes get one verdict until the user chooses a node.

@@ -9,15 +9,15 @@ use crate::app::views::widgets::form::input_value;
 use crate::app::views::widgets::term_tooltips::render_with_glossary_tooltips;
 use crate::app::views::{ViewProps, sentence};
 use std::num::NonZeroU64;
-use storescope::facts;
-use storescope::language::{Language, Sentence, keys};
-use storescope::model::Fact;
-use storescope::model::result::plan::{ExpectedPlanResult, Plan};
-use storescope::report::script::{FILE, Script};
-use storescope::view_model::navigation::route::{Navigation, View};
-use storescope::view_model::results::plans as plan_text;
-use storescope::view_model::results::startup_time;
-use storescope::view_model::summary::Invocation;
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::Fact;
+use storescope_model::facts;
+use storescope_model::result::plan::{ExpectedPlanResult, Plan};
+use storescope_view::navigation::route::{Navigation, View};
+use storescope_view::report::script::{FILE, Script};
+use storescope_view::results::plans as plan_text;
+use storescope_view::results::startup_time;
+use storescope_view::summary::Invocation;
 use yew::prelude::*;
 
 /// The filter value in the route that makes the Plans view open with the script of the best plan

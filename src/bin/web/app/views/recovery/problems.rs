@@ -1,10 +1,10 @@
 //! The list of problems, each with its cost as it is and after the steps.
 
 use crate::app::views::sentence;
-use storescope::facts;
-use storescope::language::{Language, keys};
-use storescope::view_model::Tone;
-use storescope::view_model::summary::{CostLabels, ListedCause};
+use storescope_language::{Language, keys};
+use storescope_model::facts;
+use storescope_view::Tone;
+use storescope_view::summary::{CostLabels, ListedCause};
 use yew::prelude::*;
 
 /// A longer list is folded after this many problems, so that the first step stays in view. The

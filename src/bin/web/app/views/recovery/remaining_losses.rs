@@ -3,8 +3,8 @@
 use crate::app::query;
 use crate::app::views::ViewProps;
 use crate::app::views::browse::messages::lost::{DownloadState, download_losses};
-use storescope::language::keys;
-use storescope::report::loss_export::ExportFormat;
+use storescope_language::keys;
+use storescope_view::report::loss_export::ExportFormat;
 use yew::prelude::*;
 
 #[component]

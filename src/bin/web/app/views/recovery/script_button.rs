@@ -5,9 +5,9 @@ use crate::app::views::ViewProps;
 use crate::app::views::compare::background_runs::script_query;
 use crate::app::views::widgets::download::download_text;
 use crate::js;
-use storescope::facts;
-use storescope::language::keys;
-use storescope::report::script::{FILE, Script};
+use storescope_language::keys;
+use storescope_model::facts;
+use storescope_view::report::script::{FILE, Script};
 use yew::prelude::*;
 
 #[derive(PartialEq)]

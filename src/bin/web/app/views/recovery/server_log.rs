@@ -7,9 +7,9 @@ use crate::app::views::widgets::table_screen::render_folded;
 use crate::app::views::widgets::view_links::render_step_button;
 use crate::app::views::{ViewProps, sentence};
 use std::rc::Rc;
-use storescope::facts;
-use storescope::language::{Language, keys};
-use storescope::server_log::{LineMatch, MatchedLine, ServerLogCheck};
+use storescope_language::{Language, keys};
+use storescope_model::facts;
+use storescope_model::server_log::{LineMatch, MatchedLine, ServerLogCheck};
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 

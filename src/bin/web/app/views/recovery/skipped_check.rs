@@ -4,14 +4,14 @@
 use crate::app::query;
 use crate::app::views::widgets::table_head::render_table_head;
 use crate::app::views::{ViewProps, sentence};
-use storescope::facts;
-use storescope::lab::{OutcomeSummary, WhatIf};
-use storescope::language::{Language, Sentence, keys, numbers};
-use storescope::model::edit::Edit;
-use storescope::model::result::outcome::EndKind;
-use storescope::model::{Facts, Outcome};
-use storescope::store::StorePath;
-use storescope::view_model::summary::consequence;
+use storescope_bytes::store::StorePath;
+use storescope_language::{Language, Sentence, keys, numbers};
+use storescope_model::edit::Edit;
+use storescope_model::facts;
+use storescope_model::result::outcome::EndKind;
+use storescope_model::what_if::{OutcomeSummary, WhatIf};
+use storescope_model::{Facts, Outcome};
+use storescope_view::summary::consequence;
 use yew::prelude::*;
 
 /// The text keys of the headings of the table that compares startups.

@@ -5,14 +5,14 @@ use super::remaining_losses::RemainingLossesButton;
 use super::script_button::ScriptButton;
 use crate::app::views::shell::workbench::Dialog;
 use crate::app::views::{ViewProps, sentence};
-use storescope::broker::RecoveryOptions;
-use storescope::facts;
-use storescope::language::{Language, Sentence, keys};
-use storescope::view_model::Tone;
-use storescope::view_model::diagram::svg::text_width;
-use storescope::view_model::navigation::route::View;
-use storescope::view_model::results::consumer_offsets::serious_incident_labels;
-use storescope::view_model::summary::{
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::facts;
+use storescope_view::Tone;
+use storescope_view::diagram::svg::text_width;
+use storescope_view::navigation::route::View;
+use storescope_view::results::consumer_offsets::serious_incident_labels;
+use storescope_view::summary::{
     Choice, DescribedStep, ShellCommand, Summary, describe_placeholders,
 };
 use yew::prelude::*;

@@ -2,9 +2,9 @@
 
 use crate::app::views::compare::background_runs::recovery_reached_verdict;
 use crate::app::views::{ViewProps, sentence};
-use storescope::language::{Language, Sentence, keys};
-use storescope::model::result::basis::Basis;
-use storescope::view_model::summary::{self, Invocation, Summary};
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::result::basis::Basis;
+use storescope_view::summary::{self, Invocation, Summary};
 use yew::prelude::*;
 
 /// Returns the summary of the result with the recommended action. Returns `None` while the repair

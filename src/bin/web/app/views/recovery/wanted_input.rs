@@ -3,10 +3,10 @@
 use crate::app::views::ViewProps;
 use crate::app::views::shell::workbench::Dialog;
 use crate::app::views::widgets::form::drop_handler;
-use storescope::facts;
-use storescope::language::keys;
-use storescope::view_model::navigation::drops::Listing;
-use storescope::view_model::wanted_input::WantedInput;
+use storescope_language::keys;
+use storescope_model::facts;
+use storescope_view::navigation::drops::Listing;
+use storescope_view::wanted_input::WantedInput;
 use yew::prelude::*;
 
 /// Renders the request. A drop on it is always added, whereas elsewhere a store replaces this one.

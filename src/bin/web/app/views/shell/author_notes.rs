@@ -1,7 +1,7 @@
 //! A form with four fields for the report author's own notes.
 
-use storescope::language::{Language, keys};
-use storescope::report::consequences::AuthorNotes;
+use storescope_language::{Language, keys};
+use storescope_view::report::consequences::AuthorNotes;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 

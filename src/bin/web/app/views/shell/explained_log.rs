@@ -6,12 +6,12 @@ use crate::app::{App, AppMsg};
 use crate::landing::paste::render_paste_box;
 use crate::landing::picker::render_file_pickers;
 use crate::landing::samples::Sample;
-use storescope::facts;
-use storescope::language::{Language, keys};
-use storescope::model::Severity;
-use storescope::server_log::PASTED_FILE;
-use storescope::server_log::explain::{ExplainedLine, LogExplanation};
-use storescope::view_model::explained_log;
+use storescope_language::{Language, keys};
+use storescope_model::Severity;
+use storescope_model::facts;
+use storescope_model::server_log::PASTED_FILE;
+use storescope_model::server_log::explain::{ExplainedLine, LogExplanation};
+use storescope_view::explained_log;
 use yew::html::Scope;
 use yew::prelude::*;
 

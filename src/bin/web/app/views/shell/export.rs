@@ -20,14 +20,14 @@ use crate::js;
 use crate::landing::fetch;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use storescope::contents::replicas::ReplicaComparison;
-use storescope::facts;
-use storescope::language::{Language, keys};
-use storescope::report::consequences::AuthorNotes;
-use storescope::report::{Figure, Format, ReportOptions};
-use storescope::view_model::navigation::route::{
+use storescope_language::{Language, keys};
+use storescope_model::contents::replicas::ReplicaComparison;
+use storescope_model::facts;
+use storescope_view::navigation::route::{
     INLINE_PREFIX, MAX_INLINE_CAPSULE, Route, StoreSource, View,
 };
+use storescope_view::report::consequences::AuthorNotes;
+use storescope_view::report::{Figure, Format, ReportOptions};
 use yew::prelude::*;
 
 /// The properties of the Export dialog.

@@ -4,11 +4,11 @@ use super::export_row::{ExportChoice, ExportRow};
 use crate::app::query;
 use crate::app::views::widgets::download;
 use crate::app::views::{ViewProps, sentence};
-use storescope::broker::salvage::{ExportSelection, ExportSummary};
-use storescope::facts;
-use storescope::language::{Language, keys};
-use storescope::view_model::browse::message_filter;
-use storescope::view_model::results::export;
+use storescope_language::{Language, keys};
+use storescope_model::broker::salvage::{ExportSelection, ExportSummary};
+use storescope_model::facts;
+use storescope_view::browse::message_filter;
+use storescope_view::results::export;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 

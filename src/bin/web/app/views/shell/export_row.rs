@@ -1,7 +1,7 @@
 //! One row of the Export dialog: what is exported, a choice of format, and one button.
 
 use crate::app::views::widgets::form::{select_value, use_select_value};
-use storescope::language::{Language, keys};
+use storescope_language::{Language, keys};
 use yew::prelude::*;
 
 /// One way to export the subject of a row.

@@ -12,12 +12,12 @@ use crate::app::views::widgets::release_picker::ReleasePicker;
 use crate::app::{App, AppMsg};
 use crate::landing::preferences::Theme;
 use crate::landing::{icons, render_language_and_theme_buttons};
-use storescope::decode::num::long_of;
-use storescope::facts;
-use storescope::language::{Language, keys, numbers};
-use storescope::view_model::navigation::course::CourseRoute;
-use storescope::view_model::navigation::route::{Navigation, Route, View};
-use storescope::view_model::navigation::sections::PageSection;
+use storescope_bytes::decode::num::long_of;
+use storescope_language::{Language, keys, numbers};
+use storescope_model::facts;
+use storescope_view::navigation::course::CourseRoute;
+use storescope_view::navigation::route::{Navigation, Route, View};
+use storescope_view::navigation::sections::PageSection;
 use yew::html::Scope;
 use yew::prelude::*;
 

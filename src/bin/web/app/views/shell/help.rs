@@ -1,6 +1,6 @@
 //! The dialog that lists the keyboard shortcuts.
 
-use storescope::language::{Language, keys};
+use storescope_language::{Language, keys};
 use yew::prelude::*;
 
 const SHORTCUTS: [(&str, &str); 19] = [

@@ -6,10 +6,10 @@ use crate::app::views::ViewProps;
 use crate::app::views::widgets::table_head::render_table_head;
 use crate::landing::drag_drop::DroppedOrPickedFiles;
 use crate::landing::picker::render_file_pickers;
-use storescope::facts;
-use storescope::language::{Language, keys};
-use storescope::view_model::browse::inventory::{FileKind, Inventory, KindState};
-use storescope::view_model::navigation::drops::DropAction;
+use storescope_language::{Language, keys};
+use storescope_model::facts;
+use storescope_view::browse::inventory::{FileKind, Inventory, KindState};
+use storescope_view::navigation::drops::DropAction;
 use yew::prelude::*;
 
 /// The id of the close button, which gets the focus when the dialog opens.

@@ -6,7 +6,7 @@ use crate::app::state::{LoadedStore, PtrEqRc};
 use crate::app::views::widgets::recovery_player::RecoveryPlayer;
 use crate::app::views::widgets::tracks::TracksView;
 use gloo::events::EventListener;
-use storescope::language::{Language, keys};
+use storescope_language::{Language, keys};
 use yew::prelude::*;
 
 /// The recovered sample, and the callback that opens it in full.

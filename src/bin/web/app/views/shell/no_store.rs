@@ -6,12 +6,12 @@ use crate::app::state::InputWithoutStore;
 use crate::app::views::sentence;
 use crate::app::{App, AppMsg};
 use crate::landing::picker::render_file_pickers;
-use storescope::facts;
-use storescope::language::{Language, keys, numbers};
-use storescope::model::finding::FindingRole;
-use storescope::model::ids;
-use storescope::model::{Finding, Severity};
-use storescope::view_model::browse::inventory::Inventory;
+use storescope_language::{Language, keys, numbers};
+use storescope_model::facts;
+use storescope_model::finding::FindingRole;
+use storescope_model::ids;
+use storescope_model::{Finding, Severity};
+use storescope_view::browse::inventory::Inventory;
 use yew::html::Scope;
 use yew::prelude::*;
 

@@ -4,11 +4,11 @@ use crate::app::cluster::Cluster;
 use crate::app::state::PtrEqRc;
 use crate::app::views::ViewProps;
 use crate::app::views::widgets::form::{select_value, use_select_value};
-use storescope::facts;
-use storescope::language::{Language, keys};
-use storescope::view_model::cluster::advice::replica_advice;
-use storescope::view_model::compare::nodes::explain_why_not_comparable;
-use storescope::view_model::navigation::route::{Navigation, Route, View};
+use storescope_language::{Language, keys};
+use storescope_model::facts;
+use storescope_view::cluster::advice::replica_advice;
+use storescope_view::compare::nodes::explain_why_not_comparable;
+use storescope_view::navigation::route::{Navigation, Route, View};
 use yew::prelude::*;
 
 #[derive(PartialEq, Properties)]

@@ -7,10 +7,10 @@ use crate::app::state::PtrEqRc;
 use crate::app::views::recovery::cluster::{self, ClusterRecovery};
 use crate::app::views::sentence::render_sentence;
 use crate::app::views::widgets::clipboard;
-use storescope::facts;
-use storescope::language::{Language, keys};
-use storescope::view_model::compare::nodes::explain_why_not_comparable;
-use storescope::view_model::navigation::route::{Navigation, Route, View};
+use storescope_language::{Language, keys};
+use storescope_model::facts;
+use storescope_view::compare::nodes::explain_why_not_comparable;
+use storescope_view::navigation::route::{Navigation, Route, View};
 use yew::prelude::*;
 
 #[derive(Clone, PartialEq, Properties)]

@@ -3,11 +3,11 @@
 //! original files.
 
 use crate::app::views::{ViewProps, sentence};
-use storescope::broker::RecoveryOptions;
-use storescope::facts;
-use storescope::language::{Sentence, keys};
-use storescope::view_model::navigation::route::{Route, StoreState, View};
-use storescope::view_model::results::plans;
+use storescope_language::{Sentence, keys};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::facts;
+use storescope_view::navigation::route::{Route, StoreState, View};
+use storescope_view::results::plans;
 use yew::prelude::*;
 
 /// Renders the notices. The result is provisional while a worker checks that the files' unused

@@ -4,9 +4,9 @@ use crate::app::views::ViewProps;
 use crate::app::views::widgets::form::input_value;
 use crate::app::views::widgets::scroll::scroll_within_container;
 use gloo::timers::callback::Timeout;
-use storescope::language::keys;
-use storescope::view_model::navigation::palette::{PaletteAction, PaletteEntry, PaletteSearch};
-use storescope::view_model::navigation::route::View;
+use storescope_language::keys;
+use storescope_view::navigation::palette::{PaletteAction, PaletteEntry, PaletteSearch};
+use storescope_view::navigation::route::View;
 use yew::prelude::*;
 
 /// The properties of the command palette.

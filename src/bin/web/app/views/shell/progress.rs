@@ -4,10 +4,10 @@ use crate::app::input::FolderWalkProgress;
 use crate::app::state::{LoadJob, LoadStage};
 use crate::app::views::sentence;
 use crate::app::{App, AppMsg};
-use storescope::facts;
-use storescope::language::{Language, keys};
-use storescope::model::Progress;
-use storescope::view_model::results::preview;
+use storescope_language::{Language, keys};
+use storescope_model::Progress;
+use storescope_model::facts;
+use storescope_view::results::preview;
 use yew::html::Scope;
 use yew::prelude::*;
 

@@ -3,9 +3,9 @@
 use crate::app::views::ViewProps;
 use crate::app::views::timeline::shown_figure;
 use crate::app::views::widgets::form::input_value;
-use storescope::facts;
-use storescope::language::keys;
-use storescope::report::Figure;
+use storescope_language::keys;
+use storescope_model::facts;
+use storescope_view::report::Figure;
 use yew::prelude::*;
 
 /// Renders a caption field for each figure, and the button that adds the current view.

@@ -5,7 +5,7 @@
 
 use crate::js;
 use js_sys::{Array, Object, Reflect};
-use storescope::language::{Language, keys};
+use storescope_language::{Language, keys};
 use wasm_bindgen::prelude::*;
 use yew::prelude::*;
 

@@ -5,11 +5,11 @@ use crate::app::views::ViewProps;
 use crate::app::views::widgets::form::{input_value, select_value};
 use crate::app::views::widgets::release_picker::ReleasePicker;
 use std::collections::{BTreeMap, BTreeSet};
-use storescope::broker::RecoveryOptions;
-use storescope::facts;
-use storescope::language::{Language, keys, numbers};
-use storescope::model::Fact;
-use storescope::model::result::outcome::SettingSource;
+use storescope_language::{Language, keys, numbers};
+use storescope_model::Fact;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::facts;
+use storescope_model::result::outcome::SettingSource;
 use yew::prelude::*;
 
 /// The properties of the Settings dialog.

@@ -1,10 +1,10 @@
 //! The tabs of a section that has several screens.
 
 use crate::app::views::ViewProps;
-use storescope::decode::num::long_len;
-use storescope::language::{keys, numbers};
-use storescope::view_model::navigation::route::View;
-use storescope::view_model::navigation::sections::PageSection;
+use storescope_bytes::decode::num::long_len;
+use storescope_language::{keys, numbers};
+use storescope_view::navigation::route::View;
+use storescope_view::navigation::sections::PageSection;
 use yew::prelude::*;
 
 /// Renders the tabs of the section that contains `shown`. Renders nothing if no section contains

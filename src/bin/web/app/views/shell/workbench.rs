@@ -34,18 +34,16 @@ use crate::app::views::widgets::keyboard::{is_shortcut_key, listen_to_keys};
 use crate::app::views::widgets::term_tooltips::TermTooltip;
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
-use storescope::contents::consumer_offsets::ConsumerOffsets;
-use storescope::facts;
-use storescope::language::{Language, keys};
-use storescope::model::result::outcome::LARGE_LOG_BYTES;
-use storescope::model::result::plan::Plan;
-use storescope::view_model::diagram::tracks::axis;
-use storescope::view_model::layout::timeline;
-use storescope::view_model::navigation::palette::{
-    COPY_JSON_BUTTON, COPY_LINK_BUTTON, PaletteAction,
-};
-use storescope::view_model::navigation::route::{Route, StoreState, View};
-use storescope::view_model::navigation::sections::PageSection;
+use storescope_language::{Language, keys};
+use storescope_model::contents::consumer_offsets::ConsumerOffsets;
+use storescope_model::facts;
+use storescope_model::result::outcome::LARGE_LOG_BYTES;
+use storescope_model::result::plan::Plan;
+use storescope_view::diagram::tracks::axis;
+use storescope_view::layout::timeline;
+use storescope_view::navigation::palette::{COPY_JSON_BUTTON, COPY_LINK_BUTTON, PaletteAction};
+use storescope_view::navigation::route::{Route, StoreState, View};
+use storescope_view::navigation::sections::PageSection;
 use web_sys::{HtmlElement, KeyboardEvent, KeyboardEventInit};
 use yew::prelude::*;
 

@@ -6,10 +6,10 @@ use super::{Msg, TimelineView};
 use crate::app::views::ViewProps;
 use crate::app::views::widgets::keyboard::{is_dialog_open, is_pressed_inside, is_shortcut_key};
 use crate::app::views::widgets::tracks::TrackEvent;
-use storescope::model::replay::trace::StoreSnapshotPoint;
-use storescope::view_model::layout::selection::{StepMove, step_after_move, step_location};
-use storescope::view_model::layout::story::stops;
-use storescope::view_model::navigation::route::{Navigation, Route, View};
+use storescope_model::replay::trace::StoreSnapshotPoint;
+use storescope_view::layout::selection::{StepMove, step_after_move, step_location};
+use storescope_view::layout::story::stops;
+use storescope_view::navigation::route::{Navigation, Route, View};
 use yew::prelude::*;
 
 #[derive(Clone, Copy)]

@@ -6,11 +6,11 @@ use crate::app::state::PtrEqRc;
 use crate::app::views::widgets::focus::{close_menu, close_menu_on_escape};
 use crate::app::views::widgets::report_request::{report_options, request_report};
 use crate::app::views::widgets::tracks::picture::{self, PictureFormat};
-use storescope::contents::replicas::ReplicaComparison;
-use storescope::facts;
-use storescope::language::{Language, keys};
-use storescope::report::consequences::AuthorNotes;
-use storescope::report::{Figure, Format};
+use storescope_language::{Language, keys};
+use storescope_model::contents::replicas::ReplicaComparison;
+use storescope_model::facts;
+use storescope_view::report::consequences::AuthorNotes;
+use storescope_view::report::{Figure, Format};
 use yew::prelude::*;
 
 #[derive(PartialEq, Properties)]

@@ -9,11 +9,11 @@
 use crate::app::state::LoadedStore;
 use gloo::timers::callback::Timeout;
 use std::collections::VecDeque;
-use storescope::model::replay::map::{LaneKind, RebuiltAndTruncatedCounts, StoreStateAtStep};
-use storescope::model::replay::sub_steps::{RunOfMessages, SubStepRange, SubSteps};
-use storescope::view_model::common::steps::{self, StepRow};
-use storescope::view_model::layout::animation::{self, Frame, GROWTH_MS};
-use storescope::view_model::navigation::route::Navigation;
+use storescope_model::replay::map::{LaneKind, RebuiltAndTruncatedCounts, StoreStateAtStep};
+use storescope_model::replay::sub_steps::{RunOfMessages, SubStepRange, SubSteps};
+use storescope_view::common::steps::{self, StepRow};
+use storescope_view::layout::animation::{self, Frame, GROWTH_MS};
+use storescope_view::navigation::route::Navigation;
 
 /// The state of the timeline's player.
 pub struct Playback {

@@ -9,14 +9,14 @@ use crate::app::views::shell::export_messages::{self, ExportScope, MessageExport
 use crate::app::views::widgets::diagram_table::render_diagram_table;
 use crate::app::views::widgets::term_tooltips::render_with_glossary_tooltips;
 use crate::app::views::widgets::view_links::render_show_in_view_buttons;
-use storescope::capsule::describe_read_error;
-use storescope::contents::log_records::LogSlice;
-use storescope::facts;
-use storescope::language::keys;
-use storescope::view_model::common::broker_terms::broker_specific_text_key;
-use storescope::view_model::diagram::tracks::readout::{filter_text, selection_table};
-use storescope::view_model::navigation::route::View;
-use storescope::view_model::navigation::stories;
+use storescope_language::keys;
+use storescope_model::contents::log_records::LogSlice;
+use storescope_model::facts;
+use storescope_view::capsule::describe_read_error;
+use storescope_view::common::broker_terms::broker_specific_text_key;
+use storescope_view::diagram::tracks::readout::{filter_text, selection_table};
+use storescope_view::navigation::route::View;
+use storescope_view::navigation::stories;
 use yew::prelude::*;
 
 impl TimelineView {

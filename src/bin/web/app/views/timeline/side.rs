@@ -1,8 +1,8 @@
 //! The column beside the tracks. Its two tabs are what to do, and what the broker does.
 
 use super::{Msg, TimelineProps, TimelineView};
-use storescope::language::keys;
-use storescope::view_model::navigation::route::View;
+use storescope_language::keys;
+use storescope_view::navigation::route::View;
 use yew::prelude::*;
 
 #[derive(Clone, Copy, PartialEq, Eq)]

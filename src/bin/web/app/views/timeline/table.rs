@@ -2,11 +2,11 @@
 
 use super::TimelineView;
 use crate::app::views::ViewProps;
-use storescope::facts;
-use storescope::language::{Language, keys, numbers};
-use storescope::model::replay::map::LaneKind;
-use storescope::view_model::layout::map_table::{self, FileLine, LaneLine, MarkLine};
-use storescope::view_model::navigation::route::StoreState;
+use storescope_language::{Language, keys, numbers};
+use storescope_model::facts;
+use storescope_model::replay::map::LaneKind;
+use storescope_view::layout::map_table::{self, FileLine, LaneLine, MarkLine};
+use storescope_view::navigation::route::StoreState;
 use yew::prelude::*;
 
 /// The number of columns that a row across the entire table spans.

@@ -9,11 +9,11 @@ use crate::app::views::widgets::form::{input_value, select_value};
 use crate::app::views::widgets::icon_button::render_icon_button;
 use crate::app::views::widgets::state_switch::StateSwitch;
 use crate::app::views::{ViewProps, icons};
-use storescope::language::keys;
-use storescope::view_model::diagram::tracks::axis;
-use storescope::view_model::layout::lane_filter::{QueueRowFilter, QueueSortOrder};
-use storescope::view_model::layout::selection::StepMove;
-use storescope::view_model::navigation::route::{Navigation, View};
+use storescope_language::keys;
+use storescope_view::diagram::tracks::axis;
+use storescope_view::layout::lane_filter::{QueueRowFilter, QueueSortOrder};
+use storescope_view::layout::selection::StepMove;
+use storescope_view::navigation::route::{Navigation, View};
 use yew::prelude::*;
 
 impl TimelineView {

@@ -4,13 +4,13 @@ use super::{TimelineView, row_filter};
 use crate::app::views::ViewProps;
 use crate::app::views::recovery::verdict::summary_with_recommendation;
 use crate::app::views::widgets::tracks::TrackEvent;
-use storescope::report::Figure;
-use storescope::view_model::common::scale::{pan_window, window_around, zoom_window};
-use storescope::view_model::diagram::pin::Pin;
-use storescope::view_model::diagram::tracks::axis;
-use storescope::view_model::diagram::{DiagramClickAction, DiagramInput};
-use storescope::view_model::layout::selection::{log_offset_of, step_location};
-use storescope::view_model::navigation::route::{Navigation, Route, View};
+use storescope_view::common::scale::{pan_window, window_around, zoom_window};
+use storescope_view::diagram::pin::Pin;
+use storescope_view::diagram::tracks::axis;
+use storescope_view::diagram::{DiagramClickAction, DiagramInput};
+use storescope_view::layout::selection::{log_offset_of, step_location};
+use storescope_view::navigation::route::{Navigation, Route, View};
+use storescope_view::report::Figure;
 
 /// A log is named by its partition's folder, and a commit log by the empty string.
 #[derive(Default)]

@@ -2,14 +2,14 @@
 //! and fields.
 
 use std::ops::Range;
-use storescope::contents::InspectedBytes;
-use storescope::decode::{FieldTree, Value};
-use storescope::facts;
-use storescope::language::{Language, keys};
-use storescope::model::Location;
-use storescope::store::StorePath;
-use storescope::view_model::Tone;
-use storescope::view_model::browse::byte_rows::{self, ByteRun};
+use storescope_bytes::decode::{FieldTree, Value};
+use storescope_bytes::store::StorePath;
+use storescope_language::{Language, keys};
+use storescope_model::Location;
+use storescope_model::contents::InspectedBytes;
+use storescope_model::facts;
+use storescope_view::Tone;
+use storescope_view::browse::byte_rows::{self, ByteRun};
 use yew::{Classes, Html, classes, html};
 
 /// The number of field colours in the style sheet.

@@ -1,8 +1,8 @@
 //! Writes to the clipboard, and finds the text to copy under the pointer or the keyboard focus.
 //! That text is a number without separators, or a row with tabs between its cells.
 
-use storescope::language::{Language, keys};
-use storescope::view_model::browse::byte_rows;
+use storescope_language::{Language, keys};
+use storescope_view::browse::byte_rows;
 use wasm_bindgen::JsCast;
 use web_sys::{Document, Element, HtmlElement};
 use yew::prelude::*;

@@ -1,8 +1,8 @@
 //! A table with one row for each topic or partition.
 
-use storescope::facts;
-use storescope::language::{Language, keys};
-use storescope::view_model::diagram::DiagramTable;
+use storescope_language::{Language, keys};
+use storescope_model::facts;
+use storescope_view::diagram::DiagramTable;
 use yew::prelude::*;
 
 /// The maximum number of queues or partitions in the diagram's table. The Browse section lists them

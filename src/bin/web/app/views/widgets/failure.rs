@@ -5,8 +5,8 @@ use crate::app::crash_reason::CrashReason;
 use crate::app::history::is_page_opened_from_disk;
 use crate::app::state::{FailureCause, LoadFailure};
 use crate::app::{App, AppMsg};
-use storescope::facts;
-use storescope::language::{Language, keys};
+use storescope_language::{Language, keys};
+use storescope_model::facts;
 use yew::html::Scope;
 use yew::prelude::*;
 

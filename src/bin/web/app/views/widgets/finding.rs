@@ -3,11 +3,11 @@
 use super::view_links::{render_show_in_view_buttons, render_step_button};
 use crate::app::views::ViewProps;
 use crate::app::views::sentence::render_sentence;
-use storescope::facts;
-use storescope::language::{Sentence, keys};
-use storescope::model::{Finding, Location};
-use storescope::view_model::problems::related_step;
-use storescope::view_model::results::groups::remedy;
+use storescope_language::{Sentence, keys};
+use storescope_model::facts;
+use storescope_model::{Finding, Location};
+use storescope_view::problems::related_step;
+use storescope_view::results::groups::remedy;
 use yew::prelude::*;
 
 /// Renders one finding.

@@ -1,8 +1,8 @@
 //! Reads the values of form controls in event handlers, and reports invalid input.
 
 use crate::landing::drag_drop::DroppedOrPickedFiles;
-use storescope::facts;
-use storescope::language::{Language, keys};
+use storescope_language::{Language, keys};
+use storescope_model::facts;
 use web_sys::{Event, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 

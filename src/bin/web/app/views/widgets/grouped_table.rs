@@ -5,8 +5,8 @@
 
 use crate::app::views::widgets::focus::focus_by_id;
 use std::collections::BTreeMap;
-use storescope::facts;
-use storescope::language::{Language, keys};
+use storescope_language::{Language, keys};
+use storescope_model::facts;
 use yew::prelude::*;
 
 /// The number of rows that a click on "N more" adds.

@@ -1,10 +1,10 @@
 //! The SVG fill patterns of the diagrams, and the legend that explains them.
 
 use super::svg;
-use storescope::language::{Language, keys};
-use storescope::view_model::Tone;
-use storescope::view_model::diagram::Diagram;
-use storescope::view_model::diagram::paint::{self, Paint};
+use storescope_language::{Language, keys};
+use storescope_view::Tone;
+use storescope_view::diagram::Diagram;
+use storescope_view::diagram::paint::{self, Paint};
 use yew::prelude::*;
 
 /// Returns the SVG `fill` value for a tone, which is a colour with a meaning such as "verified" or

@@ -1,9 +1,9 @@
 //! The notes that say why a list is incomplete.
 
-use storescope::capsule::describe_read_error;
-use storescope::facts;
-use storescope::language::Language;
-use storescope::store::ReadError;
+use storescope_bytes::store::ReadError;
+use storescope_language::Language;
+use storescope_model::facts;
+use storescope_view::capsule::describe_read_error;
 use yew::prelude::*;
 
 /// Renders the number of items that a list leaves out, if any. The text `key` receives it as `n`.

@@ -1,7 +1,7 @@
 //! The controls of a playback.
 
 use super::icons;
-use storescope::language::{Language, keys};
+use storescope_language::{Language, keys};
 use yew::prelude::*;
 
 /// Renders a pause button during playback, and a play button otherwise.

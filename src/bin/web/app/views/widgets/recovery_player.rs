@@ -7,10 +7,10 @@ use crate::app::state::{LoadedStore, PtrEqRc};
 use crate::app::views::sentence;
 use gloo::timers::callback::Timeout;
 use std::collections::BTreeSet;
-use storescope::language::Language;
-use storescope::model::replay::map::StoreStateAtStep;
-use storescope::view_model::common::steps::StepRow;
-use storescope::view_model::layout::{selection, story};
+use storescope_language::Language;
+use storescope_model::replay::map::StoreStateAtStep;
+use storescope_view::common::steps::StepRow;
+use storescope_view::layout::{selection, story};
 use yew::prelude::*;
 
 const STEP_MS: u32 = 1500;

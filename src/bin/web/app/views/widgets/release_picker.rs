@@ -3,10 +3,10 @@
 
 use super::form::use_select_value;
 use crate::app::state::{LoadedStore, PtrEqRc};
-use storescope::facts;
-use storescope::language::{Language, keys};
-use storescope::model::ids::version_sources;
-use storescope::view_model::common::broker_terms;
+use storescope_language::{Language, keys};
+use storescope_model::facts;
+use storescope_model::ids::version_sources;
+use storescope_view::common::broker_terms;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 

@@ -2,10 +2,10 @@
 
 use crate::app::query::{ExportClusterReport, ExportReport};
 use crate::app::query_sender::QuerySender;
-use storescope::contents::replicas::ReplicaComparison;
-use storescope::language::Language;
-use storescope::report::consequences::AuthorNotes;
-use storescope::report::{Figure, Format, ReportOptions};
+use storescope_language::Language;
+use storescope_model::contents::replicas::ReplicaComparison;
+use storescope_view::report::consequences::AuthorNotes;
+use storescope_view::report::{Figure, Format, ReportOptions};
 
 /// Requests the report of the `cluster` if the advice comes from one, because a node's own advice
 /// would contradict it. Only the report of one store has `figures`.

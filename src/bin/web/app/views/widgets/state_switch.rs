@@ -1,7 +1,7 @@
 //! The switch between the states of a store: on disk, after a startup, and after the repair.
 
-use storescope::language::{Language, keys};
-use storescope::view_model::navigation::route::{Navigation, Route, StoreState};
+use storescope_language::{Language, keys};
+use storescope_view::navigation::route::{Navigation, Route, StoreState};
 use yew::prelude::*;
 
 #[derive(PartialEq, Properties)]

@@ -1,9 +1,9 @@
 //! Renders the library's diagrams.
 
 use super::keyboard::activate_on_key;
-use storescope::view_model::common::glossary::Glossary;
-use storescope::view_model::diagram::svg::Element;
-use storescope::view_model::diagram::{Diagram, DiagramClickAction};
+use storescope_view::common::glossary::Glossary;
+use storescope_view::diagram::svg::Element;
+use storescope_view::diagram::{Diagram, DiagramClickAction};
 use yew::prelude::*;
 use yew::virtual_dom::VTag;
 

@@ -1,6 +1,6 @@
 //! The heading row of a plain table.
 
-use storescope::language::Language;
+use storescope_language::Language;
 use yew::prelude::*;
 
 /// Renders one column heading for each text key.

@@ -2,7 +2,7 @@
 //! selected row.
 
 use super::super::sentence::render_sentence;
-use storescope::language::{Language, Sentence, keys};
+use storescope_language::{Language, Sentence, keys};
 use yew::prelude::*;
 
 /// The parts of a screen.

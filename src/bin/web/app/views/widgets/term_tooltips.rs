@@ -3,8 +3,8 @@
 
 use crate::app::views::sentence;
 use gloo::events::EventListener;
-use storescope::language::{Language, Sentence, TextStyle};
-use storescope::view_model::common::glossary::{self, Glossary};
+use storescope_language::{Language, Sentence, TextStyle};
+use storescope_view::common::glossary::{self, Glossary};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, HtmlElement};
 use yew::prelude::*;

@@ -2,13 +2,13 @@
 //! it.
 
 use crate::app::views::ViewProps;
-use storescope::facts;
-use storescope::language::keys;
-use storescope::model::replay::map::LaneKind;
-use storescope::model::replay::trace::StoreSnapshotPoint;
-use storescope::model::{Location, Outcome};
-use storescope::view_model::browse::file_rows;
-use storescope::view_model::navigation::route::View;
+use storescope_language::keys;
+use storescope_model::facts;
+use storescope_model::replay::map::LaneKind;
+use storescope_model::replay::trace::StoreSnapshotPoint;
+use storescope_model::{Location, Outcome};
+use storescope_view::browse::file_rows;
+use storescope_view::navigation::route::View;
 use yew::prelude::*;
 
 /// Renders a button for every other view that can show the location.

@@ -1,6 +1,6 @@
 //! A virtualized table, which renders only the rows that are visible.
 
-use storescope::view_model::common::scroll::{self, VisibleRows};
+use storescope_view::common::scroll::{self, VisibleRows};
 use web_sys::{Element, Event, KeyboardEvent};
 use yew::prelude::*;
 use yew::virtual_dom::Key;

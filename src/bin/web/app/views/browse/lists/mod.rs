@@ -6,21 +6,21 @@ mod render;
 use crate::app::query;
 use crate::app::views::widgets::virtual_table::{self, ScrollState};
 use crate::app::views::{ViewProps, send_query};
-use storescope::contents::rows::{
+use storescope_bytes::store::ReadError;
+use storescope_bytes::store::StorePath;
+use storescope_language::keys;
+use storescope_model::Location;
+use storescope_model::contents::rows::{
     EntryRow, FetchFrom, FetchRequest, FetchResponse, KeyQuery, KeyQueryResult, PullRequest,
     PullResponse, QueueOrIndexEntryList,
 };
-use storescope::language::keys;
-use storescope::model::Location;
-use storescope::model::replay::map::LaneKind;
-use storescope::model::replay::trace::StoreSnapshotPoint;
-use storescope::store::ReadError;
-use storescope::store::StorePath;
-use storescope::view_model::browse::list_names::{self, QueueOrIndexSummary};
-use storescope::view_model::browse::list_route::ListRoute;
-use storescope::view_model::browse::time_range;
-use storescope::view_model::common::scroll::RowCache;
-use storescope::view_model::navigation::route::{Navigation, View};
+use storescope_model::replay::map::LaneKind;
+use storescope_model::replay::trace::StoreSnapshotPoint;
+use storescope_view::browse::list_names::{self, QueueOrIndexSummary};
+use storescope_view::browse::list_route::ListRoute;
+use storescope_view::browse::time_range;
+use storescope_view::common::scroll::RowCache;
+use storescope_view::navigation::route::{Navigation, View};
 use yew::prelude::*;
 
 /// The number of entries that one query checks in the search for an invalid entry.

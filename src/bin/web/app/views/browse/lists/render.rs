@@ -10,17 +10,17 @@ use crate::app::views::widgets::view_links::render_show_in_view_buttons;
 use crate::app::views::widgets::virtual_table::{
     TableColumn, VirtualTable, aria_row_index, render_placeholder_row, render_virtual_table,
 };
-use storescope::contents::rows::EntryRow;
-use storescope::decode::Value;
-use storescope::decode::field_names;
-use storescope::facts;
-use storescope::language::{Language, keys, numbers};
-use storescope::model::replay::map::LaneKind;
-use storescope::model::replay::trace::StoreSnapshotPoint;
-use storescope::view_model::browse::list_names::QueueOrIndexSummary;
-use storescope::view_model::browse::list_route::{ListRoute, SNAPSHOT_IDS};
-use storescope::view_model::browse::{byte_rows, time_range};
-use storescope::view_model::navigation::route::View;
+use storescope_bytes::decode::Value;
+use storescope_bytes::decode::field_names;
+use storescope_language::{Language, keys, numbers};
+use storescope_model::contents::rows::EntryRow;
+use storescope_model::facts;
+use storescope_model::replay::map::LaneKind;
+use storescope_model::replay::trace::StoreSnapshotPoint;
+use storescope_view::browse::list_names::QueueOrIndexSummary;
+use storescope_view::browse::list_route::{ListRoute, SNAPSHOT_IDS};
+use storescope_view::browse::{byte_rows, time_range};
+use storescope_view::navigation::route::View;
 use yew::prelude::*;
 
 /// The maximum number of queues or index files in the selector. The user filters by name to reach

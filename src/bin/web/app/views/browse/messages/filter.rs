@@ -4,9 +4,9 @@
 //! opens in a list that omits it.
 
 use crate::app::views::ViewProps;
-use storescope::view_model::browse::loss_filter::{AFTER_STEPS, LOST, toggle_terms};
-use storescope::view_model::browse::message_filter::{format_term, split_terms};
-use storescope::view_model::navigation::route::{Navigation, View};
+use storescope_view::browse::loss_filter::{AFTER_STEPS, LOST, toggle_terms};
+use storescope_view::browse::message_filter::{format_term, split_terms};
+use storescope_view::navigation::route::{Navigation, View};
 
 /// Returns the filter that the route gives, without `after:steps` if the store has no own steps.
 pub fn text(props: &ViewProps) -> String {

@@ -3,13 +3,13 @@
 use super::filter;
 use crate::app::views::ViewProps;
 use crate::app::views::widgets::form::select_value;
-use storescope::contents::loss_table::LostTopic;
-use storescope::decode::num::long_of;
-use storescope::facts;
-use storescope::language::{keys, numbers};
-use storescope::model::result::losses::{LossCount, LossFate};
-use storescope::view_model::browse::{loss_filter, message_filter};
-use storescope::view_model::results::losses;
+use storescope_bytes::decode::num::long_of;
+use storescope_language::{keys, numbers};
+use storescope_model::contents::loss_table::LostTopic;
+use storescope_model::facts;
+use storescope_model::result::losses::{LossCount, LossFate};
+use storescope_view::browse::{loss_filter, message_filter};
+use storescope_view::results::losses;
 use yew::prelude::*;
 
 /// The maximum numbers of topics and of hours in a menu. The filter field selects any others.

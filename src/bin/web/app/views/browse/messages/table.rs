@@ -5,13 +5,13 @@ use crate::app::views::ViewProps;
 use crate::app::views::widgets::virtual_table::{
     TableColumn, VirtualTable, aria_row_index, render_placeholder_row, render_virtual_table,
 };
-use storescope::contents::rows::{
+use storescope_bytes::decode::num::long_of;
+use storescope_language::{Language, keys, numbers};
+use storescope_model::contents::rows::{
     Batch, BatchRecord, Message, MessageRow, RowContent, RowFate, TextPrefix,
 };
-use storescope::decode::num::long_of;
-use storescope::facts;
-use storescope::language::{Language, keys, numbers};
-use storescope::view_model::browse::byte_rows;
+use storescope_model::facts;
+use storescope_view::browse::byte_rows;
 use yew::prelude::*;
 
 /// Defines one column. To show a new field, add a column and the text of its heading.
@@ -270,7 +270,7 @@ fn render_content_cells(row: &MessageRow, column_count: usize, language: Languag
         RowContent::End(gap) => {
             let description = language.plain(
                 &format!("messages.end.{gap}"),
-                &storescope::facts! { bytes = row.place.length },
+                &storescope_model::facts! { bytes = row.place.length },
             );
             html! { <td colspan={(column_count - 1).to_string()}>{ description }</td> }
         }

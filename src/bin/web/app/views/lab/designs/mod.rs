@@ -17,15 +17,15 @@ use crate::app::worker_link::WorkerEvent;
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use sample_recovery::SampleRecovery;
-use storescope::broker::RecoveryOptions;
-use storescope::facts;
-use storescope::language::{Language, keys};
-use storescope::model::Facts;
-use storescope::view_model::Tone;
-use storescope::view_model::compare::designs::{
+use storescope_language::{Language, keys};
+use storescope_model::Facts;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::facts;
+use storescope_view::Tone;
+use storescope_view::compare::designs::{
     DesignComparisonColumn, DesignQuestion, FaultScenario, RELEASES,
 };
-use storescope::view_model::navigation::route::{Navigation, Route, StoreSource};
+use storescope_view::navigation::route::{Navigation, Route, StoreSource};
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 

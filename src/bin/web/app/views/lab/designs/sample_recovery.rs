@@ -8,11 +8,11 @@ use crate::app::state::FailureCause;
 use crate::app::worker_link::{WorkerConnection, WorkerEvent};
 use crate::landing::fetch;
 use std::rc::Rc;
-use storescope::broker::RecoveryOptions;
-use storescope::language::Language;
-use storescope::model::Outcome;
-use storescope::protocol::{Request, Response};
-use storescope::view_model::compare::designs::DesignComparisonColumn;
+use storescope_language::Language;
+use storescope_model::Outcome;
+use storescope_model::broker::RecoveryOptions;
+use storescope_view::compare::designs::DesignComparisonColumn;
+use storescope_view::protocol::{Request, Response};
 use yew::Callback;
 
 /// The recovery of one broker's sample, from fetching its files to the finished result.

@@ -1,7 +1,7 @@
 //! Moves the crosshair, selects and pans, by pointer, wheel and keyboard.
 
 use super::{TrackEvent, TracksProps, TracksView};
-use storescope::view_model::common::scale::{Scale, pan_window};
+use storescope_view::common::scale::{Scale, pan_window};
 use web_sys::Element;
 use yew::prelude::*;
 
