@@ -5,6 +5,7 @@
 use crate::support::aged::aged;
 use crate::support::faults::{PAGE, STORES, damaged, draw, paths_in, possible_faults, seeds};
 use crate::support::incidents::json;
+use crate::support::kafka_batch::{BatchHeaderFields, Record, TRANSACTIONAL, encode_batch};
 use crate::support::scratch::Scratch;
 use crate::support::steps::{run_printed_repair, screen};
 use fastrand::Rng;
@@ -15,8 +16,6 @@ use std::rc::Rc;
 use storescope_bytes::store::{Store, StorePath};
 use storescope_engine::planner::assessment::AssessmentScope;
 use storescope_engine::{Analysis, input};
-use storescope_kafka::format::record::Record;
-use storescope_kafka::writing::batch::{BatchHeaderFields, encode_batch};
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::result::advice::AdvisedAction;
 
@@ -154,7 +153,7 @@ fn segment(offsets: Range<i64>) -> Vec<u8> {
             value: Some(vec![7; 1000]),
             ..Record::default()
         };
-        encode_batch(&fields, &[record]).unwrap()
+        encode_batch(&fields, &[record])
     };
     offsets.map(batch).collect::<Vec<_>>().concat()
 }

@@ -7,7 +7,6 @@ use crate::support::scratch::Scratch;
 use crate::support::steps::{assert_says, run_printed_repair, screen};
 use std::fs;
 use std::path::Path;
-use storescope_rocketmq::format::fastjson;
 use walkdir::WalkDir;
 
 /// Counts the entries in the queue files that point at or after `log_end`.
@@ -25,9 +24,11 @@ fn entries_from(store: &Path, log_end: i64) -> usize {
 
 fn committed_offsets(store: &Scratch, key: &str) -> Vec<i64> {
     let text = fs::read_to_string(store.store.join("config/consumerOffset.json")).unwrap();
-    let file = fastjson::parse(&text).unwrap();
-    let queues = file["offsetTable"][key].as_object().unwrap().values();
-    queues.map(|it| it.as_i64().unwrap()).collect()
+    // The keys of the queues may lack quotes, so this is not JSON.
+    let (_, row) = text.split_once(&format!("{key:?}")).unwrap();
+    let queues = row.split(['{', '}']).nth(1).unwrap().split(',');
+    let offsets = queues.map(|queue| queue.split_once(':').unwrap().1.trim());
+    offsets.map(|offset| offset.parse().unwrap()).collect()
 }
 
 /// The queue ends that the startup gives the rows of `group` in `topic`.

@@ -1,6 +1,6 @@
 //! Facts only fill texts, so no decision may depend on them.
 
-use crate::support::recorded::{all_cases, open};
+use crate::support::any_case::{all_cases, open};
 use crate::support::{assert_none, parallel_map};
 use fixtures::sampling::sample;
 use serde_json::{Value, json};

@@ -8,7 +8,6 @@ mod docs;
 mod holes;
 mod ids;
 mod open;
-mod releases;
 mod third_party_broker;
 pub mod toy;
 mod version;

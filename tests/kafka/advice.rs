@@ -3,12 +3,11 @@
 
 use crate::input::settings::{assert_refused, assert_starts, finding, kafka, rocketmq};
 use crate::support::incidents::{incident, json, overwrite, read, repair, steps};
+use crate::support::kafka_batch::{BatchHeaderFields, Record, TRANSACTIONAL, encode_batch};
 use crate::support::scratch::{Scratch, json_lines, run, stdout};
 use serde_json::Value;
 use std::fs::{self, File};
 use std::path::Path;
-use storescope_kafka::format::record::Record;
-use storescope_kafka::writing::batch::{BatchHeaderFields, encode_batch};
 
 const FIRST_SEGMENT: &str = "00000000000000000000.log";
 const SNAPSHOT: &str = "__cluster_metadata-0/00000000000000000142-0000000001.checkpoint";
@@ -310,7 +309,7 @@ fn a_negative_commit_counts_as_no_committed_offset() {
         value: Some([&[0; 2][..], &[0xff; 8], &[0; 10]].concat()),
         ..Record::default()
     };
-    let batch = encode_batch(&BatchHeaderFields::PLAIN, &[commit]).unwrap();
+    let batch = encode_batch(&BatchHeaderFields::PLAIN, &[commit]);
     let segment = "__consumer_offsets-3/00000000000000000000.log";
     fs::write(store.store.join(segment), batch).unwrap();
     let offsets: Value = serde_json::from_slice(&store.run("offsets --json").stdout).unwrap();

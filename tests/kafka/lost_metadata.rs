@@ -7,10 +7,15 @@ use crate::support::program::files_below;
 use crate::support::scratch::{json_lines, list, stdout};
 use crate::support::steps::commands;
 use serde_json::Value;
+use std::collections::BTreeMap;
 use std::fs;
 use std::process::{Command, Output};
-use storescope_kafka::open::cluster_image::ClusterImage;
+use storescope_bytes::decode::Value as Field;
+use storescope_engine::operations::message_search::MessageSearch;
 use storescope_language::Language;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::contents::filter::Filter;
+use storescope_model::contents::rows::{RecoveredLogState, RowContent};
 
 const GONE: &str = "kafka-metadata-log-gone";
 const STRAY: &str = "kafka-stray";
@@ -59,10 +64,37 @@ impl Host {
         self.plans_mention(options, "plan-replaces-metadata")
     }
 
-    fn image(&self) -> ClusterImage {
+    /// Returns the fields of each record of a kind in the metadata log.
+    fn metadata(&self, kind: &str) -> Vec<BTreeMap<String, Field>> {
         let mut folders = ["meta", "data"].map(|name| self.0.path(name)).into_iter();
-        let folder = folders.find(|path| path.exists()).unwrap();
-        ClusterImage::read(&list(&folder)).unwrap().unwrap()
+        let store = list(&folders.find(|path| path.exists()).unwrap());
+        let known = RecoveredLogState::default();
+        let mut search = MessageSearch::of(Filter::default(), &RecoveryOptions::default());
+        while search.read().next.is_some() {
+            search.resume(&store, &known, u64::MAX).unwrap();
+        }
+        let rows = search.get(&store, &known, 0, search.rows()).unwrap();
+        let records = rows.into_iter().filter_map(|row| match row.what {
+            RowContent::Record(record) => record.means,
+            _ => None,
+        });
+        let of_kind = records.filter(|record| record.kind == kind);
+        of_kind
+            .map(|record| record.fields.into_iter().collect())
+            .collect()
+    }
+
+    /// Returns each topic's own value of a setting.
+    fn topic_settings(&self, name: &str) -> BTreeMap<String, String> {
+        let text = |field: &Field| match field {
+            Field::Text(text) => text.clone(),
+            other => panic!("{other:?}"),
+        };
+        let records = self.metadata("ConfigRecord").into_iter();
+        let named = records.filter(|it| text(&it["name"]) == name);
+        named
+            .map(|it| (text(&it["resourceName"]), text(&it["value"])))
+            .collect()
     }
 
     /// Repairs the store, and returns the rebuilt topics.
@@ -71,8 +103,8 @@ impl Host {
         let answer = self.json(REPAIR);
         assert_eq!(answer["verified"], true, "{answer}");
         assert!(!self.offers_rebuild("--replicas 1"));
-        let mut configs = self.image().configs;
-        configs.retain(|_, own| own.get("retention.ms").is_some_and(|value| value == "-1"));
+        let mut configs = self.topic_settings("retention.ms");
+        configs.retain(|_, value| value == "-1");
         configs.into_keys().collect()
     }
 
@@ -148,12 +180,25 @@ fn a_rebuilt_topic_keeps_its_id_and_its_records_whatever_the_defaults() {
     );
     let id = fs::read_to_string(host.0.path("data/orders-1/partition.metadata")).unwrap();
     host.0.expect(REPAIR, 0);
-    let image = host.image();
-    assert!(image.has(id.split_whitespace().last().unwrap(), 1, 1));
-    assert_eq!(image.configs["orders"]["retention.bytes"], "-1");
-    assert_eq!(image.configs["orders"]["cleanup.policy"], "delete");
+    let expected = [
+        (
+            "topicId",
+            Field::Text(id.split_whitespace().last().unwrap().into()),
+        ),
+        ("partitionId", Field::Int(1)),
+        ("replicas[0]", Field::Int(1)),
+    ];
+    let partitions = host.metadata("PartitionRecord");
+    let is_expected = |it: &BTreeMap<_, _>| {
+        expected
+            .iter()
+            .all(|(key, value)| it.get(*key) == Some(value))
+    };
+    assert!(partitions.iter().any(is_expected), "{partitions:?}");
+    assert_eq!(host.topic_settings("retention.bytes")["orders"], "-1");
+    assert_eq!(host.topic_settings("cleanup.policy")["orders"], "delete");
     assert_eq!(
-        image.configs["__consumer_offsets"]["cleanup.policy"],
+        host.topic_settings("cleanup.policy")["__consumer_offsets"],
         "compact"
     );
 }

@@ -6,7 +6,7 @@
 //! rewrites that file. It never adds a finding to the untested ones.
 
 use crate::architecture::direction::sources;
-use crate::support::recorded::{all_cases, open};
+use crate::support::any_case::{all_cases, open};
 use crate::support::{parallel_map, root};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};

@@ -5,6 +5,7 @@ use crate::advice::invariants::analyse;
 use crate::cli::repair::{all_ways_agree, contents};
 use crate::planner::repair_fit::case;
 use crate::support::incidents::{action, json, local_plans, overwrite, repaired_copy, steps};
+use crate::support::kafka::dump_of;
 use crate::support::scratch::{Scratch, stdout};
 use fixtures::sampling::{sample, step};
 use rayon::prelude::*;
@@ -15,9 +16,6 @@ use storescope_bytes::store::find::end_of_data;
 use storescope_bytes::store::{ReadAt, Store, StorePath, disk};
 use storescope_engine::planner::assessment::AssessmentScope;
 use storescope_engine::{Analysis, input};
-use storescope_kafka::format::batch::computed_crc;
-use storescope_kafka::format::compression::ZstdTrailingBytesHandling::ToTheEnd;
-use storescope_kafka::format::record;
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::edit;
 
@@ -144,18 +142,10 @@ fn messages_at(bytes: &[u8]) -> Option<Vec<Vec<u8>>> {
         return is_intact.then(|| vec![[&bytes[12..36], body].concat()]);
     }
     let batch = bytes.get(..12 + int(8)? as usize)?;
-    let is_intact = batch.len() > 61 && batch[16] == 2 && int(17)? == computed_crc(batch);
-    let records = is_intact.then(|| record::records(batch, ToTheEnd).records)?;
-    let identity = |it: record::Record| {
-        let numbers = [it.offset, it.timestamp].map(i64::to_be_bytes).concat();
-        [
-            numbers,
-            it.key.unwrap_or_default(),
-            it.value.unwrap_or_default(),
-        ]
-        .concat()
-    };
-    Some(records.into_iter().map(identity).collect())
+    let is_intact = batch.len() > 61 && batch[16] == 2 && int(17)? == crc32c::crc32c(&batch[21..]);
+    let lines = is_intact.then(|| dump_of(batch))?.into_iter();
+    let records = lines.filter(|line| line["t"] == "rec");
+    Some(records.map(|line| line.to_string().into_bytes()).collect())
 }
 
 /// Searches every position of the files, without regard to their names.

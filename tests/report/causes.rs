@@ -7,7 +7,7 @@ use crate::support::aged::{aged, in_installation};
 use crate::support::incidents::{json, overwrite};
 use crate::support::scratch::Scratch;
 use crate::support::steps::{commands, screen, stated_losses};
-use crate::view_model::missing_values::missing_value;
+use crate::view::missing_values::missing_value;
 use std::fs;
 
 /// A healthy broker of 11 days. The group `g_tmp` was created again, and its retry queue with it.

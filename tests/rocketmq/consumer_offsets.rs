@@ -1,10 +1,10 @@
 //! Compares committed offsets with the real broker: queue ends and group rows as `mqadmin` prints
-//! them, the first message that a group receives, and which of the damaged offset files the broker
-//! loads.
+//! them, and the first message that a group receives.
 
-use super::retention::{goldens_folder, read_goldens};
 use crate::support::aged::aged;
 use crate::support::case::{Case, StoreFiles, gunzip};
+use crate::support::goldens::put_config;
+use crate::support::goldens::{goldens_folder, read_goldens};
 use crate::support::incidents::json;
 use crate::support::{
     assert_none, case_of, parallel_map, recover, recovery_options, root, store_of,
@@ -19,11 +19,9 @@ use storescope_engine::operations;
 use storescope_language::Language;
 use storescope_model::Fact;
 use storescope_model::broker::RecoveryOptions;
+use storescope_model::broker::StoreBrowser;
 use storescope_model::contents::consumer_offsets::{ConsumerOffsets, GroupProgress};
-use storescope_rocketmq::consumer_offsets::tables::ConfigTables;
-use storescope_rocketmq::contents::messages;
-use storescope_rocketmq::release::Release;
-use storescope_rocketmq::startup::metadata::config;
+use storescope_rocketmq::RocketMq;
 use storescope_view::results::consumer_offsets::lines;
 use storescope_view::results::groups::{ConsumerState, consumer_groups_under_plans};
 
@@ -33,59 +31,6 @@ const RELEASES: [&str; 5] = ["4.9.3", "4.9.8", "5.1.4", "5.3.3", "5.5.1"];
 fn goldens(kind: &str) -> Vec<(&'static str, Value)> {
     let folder = goldens_folder("POSITIONS", "rocketmq/consumer_offsets");
     read_goldens(&folder.join(kind), &RELEASES)
-}
-
-/// Adds the files of `config/`. The golden encodes each byte as one character.
-fn put_config(store: &mut Store, files: &Value) {
-    for (name, text) in files.as_object().unwrap() {
-        let bytes: Vec<u8> = text
-            .as_str()
-            .unwrap()
-            .chars()
-            .map(|letter| letter as u8)
-            .collect();
-        store.insert(StorePath::new(&format!("config/{name}")), Rc::new(bytes));
-    }
-}
-
-#[test]
-fn the_same_damaged_config_file_is_loaded_as_by_the_real_broker() {
-    let goldens = goldens("configs");
-    let are_fresh = std::env::var_os("POSITIONS").is_some();
-    assert!(are_fresh || goldens.len() >= 300 * RELEASES.len());
-    let found = parallel_map(&goldens, |(release, golden)| {
-        let release = Release::parse(release).unwrap();
-        let mut store = Store::new("store");
-        put_config(&mut store, &golden["files"]);
-        let loaded = config::load(&store, release.known).unwrap();
-        let ours: Vec<Value> = loaded
-            .iter()
-            .map(|file| {
-                let path = StorePath::new(&format!("config/{}", file.name));
-                serde_json::json!({
-                    "file": file.name,
-                    "load": !file.refused,
-                    "taken": file.taken.as_ref().map(StorePath::name),
-                    "left": store.get(&path).is_some() && !file.deleted,
-                })
-            })
-            .collect();
-        if golden["loads"] != Value::Array(ours.clone()) {
-            return Some(format!("{ours:?}\n    {}", golden["loads"]));
-        }
-        let tables = ConfigTables::of(&loaded, &release);
-        let mut positions: BTreeMap<String, BTreeMap<String, i64>> = BTreeMap::new();
-        for ((group, topic), queues) in &tables.positions {
-            let queues = queues.iter().map(|(id, offset)| (id.to_string(), *offset));
-            positions.insert(format!("{topic}@{group}"), queues.collect());
-        }
-        let positions = serde_json::to_value(positions).unwrap();
-        (golden["offsets"] != positions).then(|| format!("{positions}\n    {}", golden["offsets"]))
-    });
-    let labels = goldens.iter().map(|(release, golden)| {
-        format!("{release} seed {}: {}", golden["seed"], golden["damage"])
-    });
-    assert_none(labels, found);
 }
 
 fn consumer_offsets_of(case: &Case, files: &Value) -> ConsumerOffsets {
@@ -247,14 +192,15 @@ impl Scenario {
     /// Returns the offset and bytes of every message, in log order.
     fn messages(&self) -> Vec<(i64, Vec<u8>)> {
         let mut all = Vec::new();
-        messages::for_each_message(
-            &store_of(self.files.clone()),
-            &RecoveryOptions::default(),
-            &mut |offset, bytes| {
-                all.push((offset, bytes.to_vec()));
-            },
-        )
-        .unwrap();
+        RocketMq
+            .for_each_log_entry(
+                &store_of(self.files.clone()),
+                &RecoveryOptions::default(),
+                &mut |_, offset, bytes| {
+                    all.push((offset, bytes.to_vec()));
+                },
+            )
+            .unwrap();
         all
     }
 

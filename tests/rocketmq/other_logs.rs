@@ -10,9 +10,10 @@ use crate::support::{
 use std::collections::BTreeSet;
 use storescope_engine::input;
 use storescope_language::Language;
+use storescope_model::broker::StoreBrowser;
 use storescope_model::replay::sub_steps::RunOfMessages;
 use storescope_model::result::outcome::EndKind;
-use storescope_rocketmq::contents::messages;
+use storescope_rocketmq::RocketMq;
 
 /// Returns a 5.3.3 node that was killed, without any other damage.
 fn killed() -> Case {
@@ -97,10 +98,13 @@ fn headers_and_filler_are_no_damage_and_hide_no_message() {
     assert_eq!(checks::kinds(&checked), BTreeSet::new());
     assert_eq!(checked.seen.messages, entries);
     let mut listed = 0;
-    messages::for_each_message(&store_of(store), &recovery_options(&case), &mut |_, _| {
-        listed += 1
-    })
-    .unwrap();
+    RocketMq
+        .for_each_log_entry(
+            &store_of(store),
+            &recovery_options(&case),
+            &mut |_, _, _| listed += 1,
+        )
+        .unwrap();
     assert_eq!(listed, entries);
 }
 

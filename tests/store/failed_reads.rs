@@ -17,8 +17,9 @@ use storescope_engine::Analysis;
 use storescope_engine::cluster::{self, Node};
 use storescope_engine::input;
 use storescope_engine::planner::assessment::AssessmentScope;
-use storescope_kafka::writing::power::unflushed_ranges;
+use storescope_kafka::Kafka;
 use storescope_language::Language;
+use storescope_model::broker::FaultSimulator;
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::result::advice::AdvisedAction;
 use storescope_model::result::outcome::EndKind;
@@ -243,7 +244,13 @@ fn an_unreadable_segment_is_not_taken_for_a_flushed_one() {
     };
     let mut store = Store::default();
     store.insert(path.clone(), Rc::new(segment));
-    let error = unflushed_ranges(&store, &Location::before(&path, 0, 1)).unwrap_err();
+    let error = Kafka
+        .unflushed_ranges(
+            &store,
+            &RecoveryOptions::default(),
+            &Location::before(&path, 0, 1),
+        )
+        .unwrap_err();
     assert_eq!((&*error.file, &*error.why), (path.as_str(), CAUSE));
 }
 

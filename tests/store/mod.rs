@@ -1,6 +1,5 @@
 //! Reading the input: archives, failed reads, and how much is read.
 
-pub mod archives;
 #[cfg(target_os = "linux")]
 pub mod browser_cache;
 #[cfg(unix)]

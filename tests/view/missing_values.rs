@@ -148,7 +148,7 @@ fn no_text_about_a_contradictory_store_has_a_missing_value() {
         let store = Scratch::unpack(name);
         let analysis = analyse(&store);
         let found = no_text_has_a_missing_value(&analysis)
-            .and(crate::view_model::tracks::diagrams_agree(&analysis))
+            .and(crate::view::tracks::diagrams_agree(&analysis))
             .err()?;
         Some(format!("{name}: {found}"))
     };

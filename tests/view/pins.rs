@@ -2,14 +2,14 @@
 //! `invariants` applies the rule to the stores in `incidents/`.
 
 use crate::advice::invariants::analyse;
-use crate::report::document::report_options;
 use crate::support::advice::bare_evidence;
 use crate::support::aged::{aged, index};
 use crate::support::incidents::{incident, site};
 use crate::support::scratch::{Scratch, list, stdout};
-use crate::view_model::figures::figures_agree;
-use crate::view_model::missing_values::missing_value;
-use crate::view_model::tracks::{Page, elements, ensure, texts};
+use crate::support::views::report_options;
+use crate::view::figures::figures_agree;
+use crate::view::missing_values::missing_value;
+use crate::view::tracks::{Page, elements, ensure, texts};
 use rayon::prelude::*;
 use std::collections::BTreeSet;
 use storescope_engine::planner::assessment::AssessmentScope;

@@ -2,9 +2,9 @@
 //! runs wherever `tracks` applies its rule, and here on the aged stores.
 
 use crate::advice::invariants::analyse;
-use crate::report::document::report_options;
 use crate::support::scratch::{Scratch, cases, stdout};
-use crate::view_model::tracks::{Page, elements, ensure, texts};
+use crate::support::views::report_options;
+use crate::view::tracks::{Page, elements, ensure, texts};
 use rayon::prelude::*;
 use storescope_language::{Language, keys};
 use storescope_model::contents::consumer_offsets::{GroupProgress, RetentionDeadline};

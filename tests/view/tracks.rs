@@ -3,7 +3,8 @@
 
 use crate::advice::invariants::analyse;
 use crate::support::scratch::Scratch;
-use crate::view_model::missing_values::missing_value;
+use crate::support::views::draw_result;
+use crate::view::missing_values::missing_value;
 use std::rc::Rc;
 use storescope_bytes::store::{Store, StorePath};
 use storescope_engine::Analysis;
@@ -320,14 +321,6 @@ pub fn texts(diagram: &Diagram) -> Vec<String> {
     texts.filter(|text| !text.is_empty()).collect()
 }
 
-pub fn draw_result(input: &DiagramInput<'_>, width: f64) -> Diagram {
-    let options = TrackOptions {
-        is_final: true,
-        ..TrackOptions::compact(input, input.last, width)
-    };
-    tracks::draw_summary(input, &options, Pins::default()).diagram
-}
-
 /// Checks the most affected log: all of it, at its first damaged ranges, and at its end.
 pub fn diagrams_agree(analysis: &Analysis) -> Result<bool, String> {
     let page = Page::open(analysis);
@@ -346,7 +339,7 @@ pub fn diagrams_agree(analysis: &Analysis) -> Result<bool, String> {
             page.check_tooltips(&input, &tracks, &records)?;
         }
     }
-    crate::view_model::story::check(&page)?;
+    crate::view::story::check(&page)?;
     page.check_damage(log)?;
     if let Some(&from) = landmarks.first() {
         let to = axis::extent(&english, log).1;

@@ -26,6 +26,7 @@
 //! | `advisor` | the impact of a startup on applications |
 //! | `salvage` | export of records, earlier truncations and the comparison of replicas |
 //! | `broker` | the implementation of those traits |
+//! | `tests` | the comparisons with the real broker |
 //!
 //! Replication between KRaft nodes is not simulated, and remote storage is never read.
 
@@ -49,6 +50,8 @@ mod repairs;
 mod rules;
 mod salvage;
 pub mod startup;
+#[cfg(test)]
+mod tests;
 mod topics;
 mod writing;
 

@@ -1,5 +1,4 @@
-//! The kinds of text that a finding can have. The build script compiles this file too, to check
-//! the texts, so it imports nothing.
+//! The kinds of text that a finding can have.
 
 /// Declares each kind together with the prefix of its keys.
 macro_rules! kinds {
@@ -7,7 +6,7 @@ macro_rules! kinds {
         /// A kind of text about a finding. The text's key is the kind's prefix, a dot and the
         /// finding's id.
         ///
-        /// `build/texts/findings.rs` says which kinds a finding must have. The others are optional.
+        /// `tests/findings.rs` says which kinds a finding must have. The others are optional.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub enum FindingText {
             $($(#[$doc])+ $kind,)+

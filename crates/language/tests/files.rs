@@ -1,6 +1,6 @@
 //! Each file of texts leads a reader to the tests of its subject.
 
-use crate::support::root;
+use fixtures::root;
 use std::fs;
 
 #[test]

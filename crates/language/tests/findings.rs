@@ -1,11 +1,12 @@
 //! Checks that every finding has the texts that it needs, and has them all in one file.
 
-#[path = "../../crates/language/src/finding_text.rs"]
-mod finding_text;
+use std::path::Path;
+use storescope_language::FindingText::{self, *};
+use storescope_texts::{Entries, add_file};
 
-use super::{Entries, FINDINGS_TABLE};
-use crate::Result;
-use finding_text::FindingText::{self, *};
+type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
+
+const FINDINGS_TABLE: &str = "crates/model/src/ids/findings.rs";
 
 /// The kinds whose prefix no other text has, so that an unknown id after it is a misspelling.
 const EXCLUSIVE_KINDS: [FindingText; 7] = [
@@ -36,7 +37,7 @@ struct Row<'t> {
 }
 
 /// Checks the texts against the source code of the table of findings.
-pub(super) fn check(table: &str, entries: &Entries) -> Result<()> {
+fn check(table: &str, entries: &Entries) -> Result<()> {
     let rows = rows(table);
     if rows.is_empty() {
         return Err(format!("{FINDINGS_TABLE} lists no finding").into());
@@ -105,55 +106,54 @@ fn require_same_file(key: &str, entries: &Entries) -> Result<()> {
     Ok(())
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::texts::add_file;
-    use std::path::Path;
+#[test]
+fn every_finding_has_its_texts_in_one_file() -> Result<()> {
+    let table = std::fs::read_to_string(fixtures::root().join(FINDINGS_TABLE))?;
+    check(&table, &storescope_texts::read()?)
+}
 
-    /// Returns the error for a table with the finding `x`, and the keys of two files.
-    fn error(effect: &str, files: [&[&str]; 2]) -> Option<String> {
-        let table = format!("[NextStartup, {effect}] {{\n pub X = \"x\" as FullDisk,\n}}");
-        let mut entries = Entries::new();
-        for (name, keys) in ["one", "two"].into_iter().zip(files) {
-            let entry = |key: &&str| format!("{key:?} = {{ en = 'a', zh = 'b' }}\n");
-            let source = String::from_iter(keys.iter().map(entry));
-            add_file(&mut entries, Path::new(name), &source).unwrap();
-        }
-        check(&table, &entries).err().map(|it| it.to_string())
+/// Returns the error for a table with the finding `x`, and the keys of two files.
+fn error(effect: &str, files: [&[&str]; 2]) -> Option<String> {
+    let table = format!("[NextStartup, {effect}] {{\n pub X = \"x\" as FullDisk,\n}}");
+    let mut entries = Entries::new();
+    for (name, keys) in ["one", "two"].into_iter().zip(files) {
+        let entry = |key: &&str| format!("{key:?} = {{ en = 'a', zh = 'b' }}\n");
+        let source = String::from_iter(keys.iter().map(entry));
+        add_file(&mut entries, Path::new(name), &source).unwrap();
     }
+    check(&table, &entries).err().map(|it| it.to_string())
+}
 
-    const REPAIRED: &str = "Unserved, Measured, Repair";
+const REPAIRED: &str = "Unserved, Measured, Repair";
 
-    #[test]
-    fn a_finding_needs_the_texts_that_its_effect_calls_for() {
-        assert_eq!(error(REPAIRED, [&["finding.x"], &[]]), None);
-        let missing = |effect, keys| {
-            let error = error(effect, [keys, &[]])?;
-            Some(error.replace("the finding x needs the text ", ""))
-        };
-        assert_eq!(missing(REPAIRED, &["next.x"]).unwrap(), "finding.x");
-        let manual = "FailedStartup, Measured, MoveFiles";
-        let advice = "next.x or restore.x or fix.x";
-        assert_eq!(missing(manual, &["finding.x"]).unwrap(), advice);
-        let headline = "summary.wait.x";
-        assert_eq!(missing(manual, &["finding.x", "fix.x"]).unwrap(), headline);
-        assert_eq!(missing(manual, &["finding.x", "fix.x", headline]), None);
+#[test]
+fn a_finding_needs_the_texts_that_its_effect_calls_for() {
+    assert_eq!(error(REPAIRED, [&["finding.x"], &[]]), None);
+    let missing = |effect, keys| {
+        let error = error(effect, [keys, &[]])?;
+        Some(error.replace("the finding x needs the text ", ""))
+    };
+    assert_eq!(missing(REPAIRED, &["next.x"]).unwrap(), "finding.x");
+    let manual = "FailedStartup, Measured, MoveFiles";
+    let advice = "next.x or restore.x or fix.x";
+    assert_eq!(missing(manual, &["finding.x"]).unwrap(), advice);
+    let headline = "summary.wait.x";
+    assert_eq!(missing(manual, &["finding.x", "fix.x"]).unwrap(), headline);
+    assert_eq!(missing(manual, &["finding.x", "fix.x", headline]), None);
+}
+
+#[test]
+fn the_texts_of_a_finding_must_share_a_file() {
+    for key in ["next.x", "summary.start.x", "finding.x.on-page"] {
+        assert_eq!(error(REPAIRED, [&["finding.x", key], &[]]), None);
+        let expected = format!("two: move {key} to its finding, in one");
+        assert_eq!(error(REPAIRED, [&["finding.x"], &[key]]), Some(expected));
     }
+    assert_eq!(error(REPAIRED, [&["finding.x"], &["next.label"]]), None);
+}
 
-    #[test]
-    fn the_texts_of_a_finding_must_share_a_file() {
-        for key in ["next.x", "summary.start.x", "finding.x.on-page"] {
-            assert_eq!(error(REPAIRED, [&["finding.x", key], &[]]), None);
-            let expected = format!("two: move {key} to its finding, in one");
-            assert_eq!(error(REPAIRED, [&["finding.x"], &[key]]), Some(expected));
-        }
-        assert_eq!(error(REPAIRED, [&["finding.x"], &["next.label"]]), None);
-    }
-
-    #[test]
-    fn a_text_for_a_misspelt_finding_is_rejected() {
-        let error = error(REPAIRED, [&["finding.x", "warning.y"], &[]]);
-        assert_eq!(error.unwrap(), "one: warning.y names no finding");
-    }
+#[test]
+fn a_text_for_a_misspelt_finding_is_rejected() {
+    let error = error(REPAIRED, [&["finding.x", "warning.y"], &[]]);
+    assert_eq!(error.unwrap(), "one: warning.y names no finding");
 }

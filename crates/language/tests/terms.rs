@@ -1,6 +1,6 @@
 //! Checks that the texts, the lessons and the manual use one term for one thing, in both languages.
 
-use crate::support::{docs, root};
+use fixtures::{docs, root};
 use std::collections::BTreeSet;
 use std::fs::{read_dir, read_to_string};
 use storescope_language::Language;

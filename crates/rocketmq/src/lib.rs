@@ -34,6 +34,7 @@
 //! | `salvage` | export of messages and the comparison of replicas |
 //! | `writing` | simulated writes and power failures between two startups |
 //! | `broker` | the implementation of those traits |
+//! | `tests` | the comparisons with the real broker |
 //!
 //! Batch queues, the messages of compacted topics and the contents of a RocksDB copy of the queues
 //! are not simulated. `open::auxiliary` detects them and reports how they limit the verdict.
@@ -66,6 +67,8 @@ mod repairs;
 mod rules;
 mod salvage;
 pub mod startup;
+#[cfg(test)]
+mod tests;
 mod timer;
 mod writing;
 

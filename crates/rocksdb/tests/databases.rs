@@ -1,8 +1,10 @@
 //! storescope reads the same keys and values as the real RocksDB, from intact and from damaged
 //! databases.
 
-use crate::support::case::{entries, unpack};
-use crate::support::{assert_none, parallel_map, root, store_of};
+#![allow(clippy::restriction, reason = "tests may panic")]
+
+use recorded::case::{entries, unpack};
+use recorded::{assert_none, parallel_map, root, store_of};
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 use std::path::{Path, PathBuf};

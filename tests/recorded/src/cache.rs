@@ -6,6 +6,12 @@ use std::sync::{Mutex, OnceLock};
 /// A map whose values are computed on first use, and live until the program exits.
 pub struct Cache<K, V: 'static>(Mutex<BTreeMap<K, &'static OnceLock<V>>>);
 
+impl<K: Ord, V> Default for Cache<K, V> {
+    fn default() -> Self {
+        Self::new()
+    }
+}
+
 impl<K: Ord, V> Cache<K, V> {
     pub const fn new() -> Self {
         Self(Mutex::new(BTreeMap::new()))

@@ -1,5 +1,4 @@
-//! Provides Kafka's test cases as stores in memory, and recovers them under their recorded
-//! settings.
+//! Provides Kafka's test cases as stores in memory, with their recorded settings.
 
 use super::cache::Cache;
 use super::kafka_archive;
@@ -9,20 +8,22 @@ use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use storescope_bytes::store::Store;
-use storescope_engine::operations;
-use storescope_kafka::release;
 use storescope_model::Outcome;
 use storescope_model::broker::RecoveryOptions;
-use storescope_model::versions::release::ReleaseRuleSet as _;
 
 /// The versions for which every scenario is recorded.
 pub const RELEASES: [&str; 5] = ["0.8.2.2", "0.10.2.2", "2.8.2", "3.9.2", "4.4.0"];
 
 /// Returns the cases of every tested version, sorted by name. They are unpacked once and shared.
 pub fn cases() -> Vec<&'static Case> {
-    let by_release = parallel_map(release::SupportedRelease::PROVED, |release| {
-        shared_cases(release.name())
+    let archives = std::fs::read_dir(super::root().join("tests/cases/kafka")).unwrap();
+    let names = archives.map(|entry| entry.unwrap().file_name().into_string().unwrap());
+    let releases = names.filter_map(|name| Some(name.strip_suffix(".tar.zst")?.to_owned()));
+    let mut releases = Vec::from_iter(releases.filter(|name| !name.contains('-')));
+    releases.sort_by_cached_key(|name| {
+        Vec::from_iter(name.split('.').map(|it| it.parse::<u32>().unwrap()))
     });
+    let by_release = parallel_map(&releases, |release| shared_cases(release));
     by_release.into_iter().flatten().collect()
 }
 
@@ -69,7 +70,7 @@ pub fn case(release: &str, name: &str) -> Case {
         .clone()
 }
 
-/// Runs the library on a case.
+/// Presents a case to the library.
 pub trait KafkaCase {
     fn label(&self) -> String;
     fn store(&self) -> Store;
@@ -77,7 +78,6 @@ pub trait KafkaCase {
     /// Returns the version and the topic settings that the real broker ran with.
     fn recovery_options(&self) -> RecoveryOptions;
     fn starts(&self) -> bool;
-    fn recover(&self) -> Outcome;
     /// Describes the first difference between a simulated state and the golden.
     fn difference(&self, state: &Value) -> Option<String>;
 }
@@ -105,12 +105,6 @@ impl KafkaCase for Case {
 
     fn starts(&self) -> bool {
         self.golden["result"] == "ok"
-    }
-
-    fn recover(&self) -> Outcome {
-        let recovered =
-            operations::recover(&self.store(), &self.recovery_options(), true, &mut |_| {});
-        recovered.unwrap_or_else(|bad| panic!("{bad:?}")).outcome
     }
 
     fn difference(&self, state: &Value) -> Option<String> {

@@ -335,7 +335,7 @@ impl<'b> BrokerList<'b> {
         findings.extend(
             installed
                 .filter(applies)
-                .map(|it| installation::apply_version(it, &mut found.conf)),
+                .map(|it| installation::apply_version(&it, &mut found.conf)),
         );
         found.conf
     }

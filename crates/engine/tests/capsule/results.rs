@@ -1,10 +1,10 @@
 //! A capsule gives the same results as its store, however few of the store's bytes it contains.
 
-use crate::report::document::report_options;
 use crate::support::advice::bare_evidence;
 use crate::support::case::Case;
 use crate::support::kafka::KafkaCase;
 use crate::support::sampling::sample;
+use crate::support::views::report_options;
 use crate::support::{self, case, cases, kafka, recovery_options, store_of};
 use serde_json::Value;
 use std::rc::Rc;

@@ -1,6 +1,7 @@
 //! The page's sample stores behave as their stories say, and each story exists in both languages.
 
 use crate::support::kafka::KafkaCase;
+use crate::support::kafka::Recover;
 use crate::support::{case, kafka, recover, recovery_options, store_of};
 use std::collections::BTreeSet;
 use storescope_engine::Analysis;

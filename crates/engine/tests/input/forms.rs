@@ -5,6 +5,7 @@ use crate::store::archives::{content, input_findings, recovered};
 use crate::support::archives::{entries_of, gz, input_files, tar_of, zip_of, zst};
 use crate::support::case::StoreFiles;
 use crate::support::kafka::KafkaCase;
+use crate::support::kafka::Recover;
 use crate::support::kafka_archive::server_logs;
 use crate::support::{case, kafka, recovery_options, root, store_of};
 use rawzip::CompressionMethod;

@@ -1,6 +1,7 @@
 //! Reproduces publicly reported Kafka incidents on stores of the real broker, and checks what
 //! storescope reports. `oracle.rs` verifies that these outcomes match the real broker.
 
+use crate::support::kafka::Recover;
 use crate::support::kafka::{Case, KafkaCase, RELEASES, cases};
 use std::collections::BTreeSet;
 use storescope_engine::operations;

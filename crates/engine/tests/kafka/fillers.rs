@@ -1,16 +1,14 @@
 //! Tests the form of Kafka's fillers on generated segments. `cargo xtask live --kind fillers` has
 //! shown which forms real clients accept, and [`assert_portable`] rejects the others.
 
+use crate::support::kafka::dump_of;
+use crate::support::kafka_batch::sealed;
+use crate::support::kafka_batch::{BatchHeaderFields, Record, TRANSACTIONAL, encode_batch};
 use crate::support::plans::{best_and_plain, remedies, steps};
+use serde_json::Value;
 use std::rc::Rc;
 use storescope_bytes::store::{Store, StorePath};
 use storescope_engine::operations;
-use storescope_kafka::analysis::losses::losses;
-use storescope_kafka::format::batch::computed_crc;
-use storescope_kafka::format::compression::ZstdTrailingBytesHandling::ToTheEnd;
-use storescope_kafka::format::legacy::{self, LegacyMessage, WrapperDecodingMode};
-use storescope_kafka::format::record::{self, Record};
-use storescope_kafka::writing::batch::{BatchHeaderFields, encode_batch};
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::edit;
 use storescope_model::result::plan::Plan;
@@ -38,7 +36,7 @@ fn data(offset: i64, value_bytes: usize) -> Vec<u8> {
         value: Some(noise(offset, value_bytes)),
         ..Record::default()
     };
-    encode_batch(&BatchHeaderFields::PLAIN, &[record]).unwrap()
+    encode_batch(&BatchHeaderFields::PLAIN, &[record])
 }
 
 fn marker(offset: i64, padding: usize) -> Vec<u8> {
@@ -55,16 +53,7 @@ fn marker(offset: i64, padding: usize) -> Vec<u8> {
         value: Some(vec![0; 6 + padding]),
         ..Record::default()
     };
-    encode_batch(&fields, &[record]).unwrap()
-}
-
-/// Corrects the length and the checksum of a changed batch.
-fn sealed(mut batch: Vec<u8>) -> Vec<u8> {
-    let length = batch.len() as u32 - 12;
-    batch[8..12].copy_from_slice(&length.to_be_bytes());
-    let crc = computed_crc(&batch);
-    batch[17..21].copy_from_slice(&crc.to_be_bytes());
-    batch
+    encode_batch(&fields, &[record])
 }
 
 fn message(magic: u8, offset: i64, key: &[u8], value: Option<&[u8]>) -> Vec<u8> {
@@ -98,21 +87,18 @@ fn batches(mut log: &[u8]) -> impl Iterator<Item = &[u8]> {
     })
 }
 
-fn records_of(batch: &[u8]) -> Vec<Record> {
-    let decoded = if batch[16] == 2 {
-        assert_eq!(batch[17..21], computed_crc(batch).to_be_bytes());
-        record::records(batch, ToTheEnd)
-    } else {
-        let message = LegacyMessage::new(&batch[12..]);
-        assert!(message.is_valid());
-        let offset = i64::from_be_bytes(batch[..8].try_into().unwrap());
-        legacy::records(message, offset, WrapperDecodingMode::Checked, i32::MAX)
-    };
-    assert_eq!(decoded.fault, None);
-    decoded.records
+fn records_of(batch: &[u8]) -> Vec<Value> {
+    let mut lines = dump_of(batch);
+    assert_eq!(lines[1]["valid"], true);
+    assert!(
+        lines.iter().all(|line| line["error"].is_null()),
+        "{lines:?}"
+    );
+    lines.retain(|line| line["t"] == "rec");
+    lines
 }
 
-fn records(log: &[u8]) -> Vec<Record> {
+fn records(log: &[u8]) -> Vec<Value> {
     batches(log).flat_map(records_of).collect()
 }
 
@@ -250,13 +236,20 @@ fn lost_beside_marker(hole_bytes: usize, next: i64) -> Vec<i64> {
         .unwrap();
     let record = &records_of(&written)[0];
     assert_eq!(
-        (written[22], record.offset, record.timestamp),
-        (0x30, 1, 1000)
+        (written[22], &record["off"], &record["ts"]),
+        (0x30, &1.into(), &1000.into())
     );
 
     let startup = operations::recover(&repaired, &options, false, &mut drop).unwrap();
     let mut lost = Vec::new();
-    losses(&store, &startup, &mut |loss| lost.push(loss), &mut drop).unwrap();
+    operations::losses(
+        &store,
+        &startup,
+        &options,
+        &mut |loss| lost.push(loss),
+        &mut drop,
+    )
+    .unwrap();
     lost.retain(|loss| loss.is_user_message());
     lost.iter().map(|loss| loss.slot.offset()).collect()
 }

@@ -1,20 +1,17 @@
 //! Resuming a saved recovery and skipping verified batches give the same results as reading every
 //! batch.
 
+use crate::support::kafka_batch::{BatchHeaderFields, Record, TRANSACTIONAL, encode_batch};
 use crate::support::{self, losses::lost_messages};
 use serde_json::{Value, json};
 use std::cell::Cell;
 use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 use std::rc::Rc;
 use storescope_bytes::store::overlay::Overlay;
 use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
 use storescope_engine::input;
-use storescope_kafka::format::batch::TRANSACTIONAL;
-use storescope_kafka::format::record::Record;
-use storescope_kafka::release::SupportedRelease;
-use storescope_kafka::writing::batch::{BatchHeaderFields, encode_batch};
 use storescope_model::broker::RecoveryOptions;
-use storescope_model::versions::release::ReleaseRuleSet as _;
 
 const SEGMENT: &str = "orders-0/00000000000000000000.log";
 /// Enough batches for indexes of more than one overlay page.
@@ -36,7 +33,7 @@ fn batch(number: i32, attributes: i16, value_len: usize) -> Vec<u8> {
         value: Some(vec![7; value_len]),
         ..Record::default()
     });
-    encode_batch(&fields, &records).unwrap()
+    encode_batch(&fields, &records)
 }
 
 fn log() -> Vec<u8> {
@@ -61,6 +58,11 @@ fn options(release: &str, index_interval: u32) -> RecoveryOptions {
         .unwrap(),
         ..RecoveryOptions::default()
     }
+}
+
+fn proved_releases() -> BTreeSet<&'static str> {
+    let cases = support::kafka::cases().into_iter();
+    cases.map(|case| case.release.as_str()).collect()
 }
 
 fn contents(store: &Store) -> BTreeMap<StorePath, Vec<u8>> {
@@ -103,9 +105,9 @@ fn assert_same_as_fresh_copy(store: &Store, options: &RecoveryOptions) {
 #[test]
 fn every_release_and_index_interval_resumes_to_its_own_result() {
     let store = input::open(store_of(Rc::new(log()))).store;
-    for release in SupportedRelease::PROVED {
+    for release in proved_releases() {
         for interval in [1, 4096] {
-            assert_same_as_fresh_copy(&store, &options(release.name(), interval));
+            assert_same_as_fresh_copy(&store, &options(release, interval));
         }
     }
 }
@@ -136,8 +138,8 @@ fn a_checkpoint_that_contradicts_the_saved_epochs_gives_the_same_result() {
     let mut store = store_of(Rc::new(log()));
     let checkpoint = StorePath::new("orders-0/leader-epoch-checkpoint");
     store.insert(checkpoint, Rc::new(b"0\n1\n0 2000\n".to_vec()));
-    for release in SupportedRelease::PROVED {
-        assert_same_as_fresh_copy(&store, &options(release.name(), 4096));
+    for release in proved_releases() {
+        assert_same_as_fresh_copy(&store, &options(release, 4096));
     }
 }
 

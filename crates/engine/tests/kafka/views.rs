@@ -1,6 +1,7 @@
 //! The views of a Kafka directory list the same records and filter matches as the real broker's
 //! dump.
 
+use crate::support::kafka::Recover;
 use crate::support::kafka::{Case, KafkaCase, case, cases, representative_cases};
 use crate::support::{assert_none, parallel_map};
 use serde_json::Value;

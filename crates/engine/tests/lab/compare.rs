@@ -3,6 +3,7 @@
 use crate::support;
 use crate::support::advice::assessed;
 use crate::support::kafka::KafkaCase;
+use crate::support::kafka::Recover;
 use crate::support::{case, kafka, recovery_options, store_of};
 use std::rc::Rc;
 use storescope_bytes::store::{Store, StorePath};
@@ -194,7 +195,7 @@ fn without_the_shutdown_marker_a_directory_is_checked_from_the_recovery_point_on
         assert_eq!(cut(&outcome(Vec::new())), 0, "{name}: trusted");
         let without = outcome(vec![Edit::delete(flag.clone())]);
         assert_eq!(cut(&without) > 0, is_found, "{name}");
-        // `tests/kafka/oracle.rs` verifies that this outcome matches the real broker.
+        // `crates/kafka/src/tests/oracle.rs` verifies that this outcome matches the real broker.
         let real = case.recover();
         assert_eq!(
             (without.marks, without.ledger),

@@ -8,93 +8,12 @@ use storescope_bytes::store::{Store, StorePath};
 use storescope_engine::input;
 use storescope_engine::lab::{SimulationError, faults};
 use storescope_engine::operations;
-use storescope_kafka::format::batch::{BatchHeader, CODEC_MASK};
-use storescope_kafka::format::compression::ZstdTrailingBytesHandling;
-use storescope_kafka::format::record::records;
-use storescope_kafka::writing::batch;
 use storescope_model::Outcome;
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::lab_action::{SimulatedMessageSpec, SimulatedWriteOrFault, WriteStage};
 use storescope_model::result::outcome::EndKind;
-use storescope_rocketmq::format::message::{self, MessageVersion};
-use storescope_rocketmq::writing::record;
 
 const RELEASES: [&str; 5] = ["4.9.3", "4.9.8", "5.1.4", "5.3.3", "5.5.1"];
-
-/// Decodes every message of a real log and encodes it again.
-#[test]
-fn a_message_is_written_as_the_real_broker_writes_it() {
-    for release in RELEASES {
-        let store = store_of(case_of(release, "clean-shutdown").store());
-        let broker = input::model_for(&store, &RecoveryOptions::default());
-        let mut written = 0;
-        let visit = &mut |_: &str, _, bytes: &[u8]| {
-            let mut cursor = Cursor::whole(bytes);
-            let frame = message::parse_size_and_magic(&mut cursor, &mut ()).unwrap();
-            let head = message::parse_header_and_body(&mut cursor, None, true, &mut ()).unwrap();
-            let version = MessageVersion::from_magic(frame.magic).unwrap();
-            let tail =
-                message::parse_topic_and_properties(&mut cursor, version, None, &mut ()).unwrap();
-            let ours = record::encode_message(&head, tail.topic, tail.properties);
-            assert!(ours.as_deref() == Some(bytes), "{release}: {head:?}");
-            written += 1;
-        };
-        broker
-            .for_each_log_entry(&store, &RecoveryOptions::default(), visit)
-            .unwrap();
-        assert!(written > 50, "{release}: {written}");
-    }
-}
-
-/// Decodes every uncompressed batch of a real log and encodes it again.
-#[test]
-fn a_batch_is_written_as_the_real_broker_stores_it() {
-    for release in ["2.8.2", "3.9.2", "4.4.0"] {
-        let mut written = 0;
-        for case in kafka::of_release(release) {
-            let (store, asked) = (case.store(), case.recovery_options());
-            let visit = &mut |_: &str, _, bytes: &[u8]| {
-                let header = BatchHeader::new(bytes);
-                let is_plain = header.magic() == Ok(2)
-                    && header
-                        .attributes()
-                        .is_ok_and(|attributes| attributes & CODEC_MASK == 0);
-                let read = records(bytes, ZstdTrailingBytesHandling::ToTheEnd);
-                let is_sound = read.fault.is_none()
-                    && header.crc() == Ok(storescope_kafka::format::batch::computed_crc(bytes));
-                // Compaction leaves offset gaps, and a log append time replaces the times of all
-                // records.
-                let has_all = header.last_offset_delta().ok()
-                    == i32::try_from(read.records.len())
-                        .ok()
-                        .map(|count| count - 1);
-                if !is_plain || !is_sound || !has_all || header.attributes().unwrap() & 0x48 != 0 {
-                    return;
-                }
-                let head = batch::BatchHeaderFields {
-                    leader_epoch: header.leader_epoch().unwrap(),
-                    attributes: header.attributes().unwrap(),
-                    producer_id: header.producer_id().unwrap(),
-                    producer_epoch: header.producer_epoch().unwrap(),
-                    base_sequence: header.base_sequence().unwrap(),
-                };
-                let ours = batch::encode_batch(&head, &read.records);
-                if ours.as_deref() != Some(bytes) {
-                    // The first record need not have the earliest producer timestamp.
-                    assert_ne!(
-                        header.base_timestamp().ok(),
-                        Some(read.records[0].timestamp)
-                    );
-                    return;
-                }
-                written += 1;
-            };
-            let broker = input::model_for(&store, &asked);
-            broker.for_each_log_entry(&store, &asked, visit).unwrap();
-        }
-        assert!(written > 200, "{release}: {written}");
-    }
-}
 
 fn append_and_recover(
     store: &Store,

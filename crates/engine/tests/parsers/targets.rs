@@ -66,9 +66,11 @@ pub fn rocksdb(bytes: &[u8]) {
 }
 
 pub fn fastjson(bytes: &[u8]) {
-    use storescope_rocketmq::format::fastjson::{parse, salvage};
-    let text = String::from_utf8_lossy(bytes);
-    let _ = (parse(&text), salvage(&text));
+    analyse_files(&[
+        ("config/consumerOffset.json", bytes),
+        ("config/topics.json", bytes),
+        ("commitlog/00000000000000000000", &[0; 4096]),
+    ]);
 }
 
 pub fn properties(bytes: &[u8]) {

@@ -5,8 +5,10 @@ use crate::support::advice::bare_evidence;
 use crate::support::advice::evidence_of;
 use crate::support::case::Case;
 use crate::support::kafka::KafkaCase;
+use crate::support::kafka::Recover;
 use crate::support::sampling::sample;
 use crate::support::texts::shows_with;
+use crate::support::views::report_options;
 use crate::support::{case, cases, recover, recovery_options, store_of};
 use sha2::{Digest, Sha256};
 use std::collections::BTreeSet;
@@ -37,17 +39,6 @@ fn inputs_of(store: &Store) -> Vec<InputFile> {
         last = progress.bytes;
     });
     inputs.unwrap()
-}
-
-pub fn report_options(format: Format, language: Language) -> ReportOptions {
-    ReportOptions {
-        format,
-        language,
-        made_ms: Some(1_772_460_131_902),
-        with_names: false,
-        words: AuthorNotes::default(),
-        picture: None,
-    }
 }
 
 /// Returns the evidence for a report: an outcome and the files that recovery read.

@@ -1,8 +1,8 @@
 //! What the page saves: every export of an edited store says so at the top, and a report can be
 //! saved with or without names.
 
-use crate::report::document::report_options;
 use crate::support::texts::shows_with;
+use crate::support::views::report_options;
 use crate::support::{case, recovery_options, store_of};
 use std::cell::RefCell;
 use std::rc::Rc;

@@ -4,10 +4,11 @@
 //! short text is easy to guess.
 
 use crate::capsule::results as capsule;
-use crate::report::document::report_options;
 use crate::support::case::StoreFiles;
 use crate::support::kafka::KafkaCase;
+use crate::support::kafka::Recover;
 use crate::support::sampling::sample;
+use crate::support::views::report_options;
 use crate::support::{self, cases, recovery_options};
 use base64::Engine;
 use base64::engine::general_purpose::{STANDARD_NO_PAD, URL_SAFE_NO_PAD};

@@ -16,10 +16,10 @@ use storescope_language::keys;
 use storescope_model::Fact;
 use storescope_model::broker::{BrowseContext, RecoveryOptions};
 use storescope_model::contents::rows::{PullRequest, RecoveredLogState};
+use storescope_model::replay::trace::Mark;
 use storescope_model::replay::trace::StoreSnapshotPoint;
 use storescope_model::result::outcome::{EndKind, Fate};
 use storescope_model::{Finding, Location, Outcome, Severity};
-use storescope_rocketmq::options;
 use storescope_view::text;
 
 /// Modifies a cleanly shut down store, and recovers it.
@@ -133,9 +133,7 @@ fn queues_in_rocksdb_are_neither_lost_nor_rebuilt_as_files() {
     // The commit log is still simulated.
     let whole = recover_modified(|_| {});
     let end = |outcome: &Outcome| {
-        let mark = outcome
-            .marks
-            .get(&storescope_rocketmq::startup::PROCESS_OFFSET);
+        let mark = outcome.marks.get(&Mark::PROCESS_OFFSET);
         mark.and_then(|moved| moved.after)
     };
     assert_eq!(end(&outcome), end(&whole));
@@ -272,13 +270,9 @@ fn the_log_of_an_alternative_layout_ends_where_the_real_broker_ends_it() {
         assert_eq!(outcome.end.kind, EndKind::Started, "{kind}: {outcome:#?}");
         let mark = |mark| outcome.marks.get(&mark).and_then(|moved| moved.after);
         let of_broker = |name: &str| form.about[name].as_i64();
+        assert_eq!(mark(Mark::PROCESS_OFFSET), of_broker("maxOffset"), "{kind}");
         assert_eq!(
-            mark(storescope_rocketmq::startup::PROCESS_OFFSET),
-            of_broker("maxOffset"),
-            "{kind}"
-        );
-        assert_eq!(
-            mark(storescope_rocketmq::startup::MIN_OFFSET),
+            mark(Mark::new("minOffset")),
             of_broker("minOffset"),
             "{kind}"
         );
@@ -297,9 +291,7 @@ fn the_log_of_an_alternative_layout_ends_where_the_real_broker_ends_it() {
 fn queues_in_rocksdb_are_rebuilt_from_the_log() {
     let (form, outcome) = form("rocksdb", |_| {});
     assert!(!outcome.is_limited(), "{:#?}", outcome.findings);
-    let mark = outcome
-        .marks
-        .get(&storescope_rocketmq::startup::PROCESS_OFFSET);
+    let mark = outcome.marks.get(&Mark::PROCESS_OFFSET);
     let end = mark.and_then(|moved| moved.after);
     assert_eq!(end, form.about["maxOffset"].as_i64());
     assert_eq!(outcome.counts.queue_entries_rebuilt, 60);
@@ -310,7 +302,7 @@ fn extension_files_and_a_copy_in_rocksdb_limit_nothing() {
     for kind in ["extension", "rocksdb-too"] {
         let (form, outcome) = form(kind, |_| {});
         assert_eq!(outcome.limits().count(), 0, "{:#?}", outcome.findings);
-        let end = outcome.marks[&storescope_rocketmq::startup::PROCESS_OFFSET].after;
+        let end = outcome.marks[&Mark::PROCESS_OFFSET].after;
         assert_eq!(end, form.about["maxOffset"].as_i64(), "{kind}");
     }
 }
@@ -333,7 +325,7 @@ fn a_log_in_several_folders_is_read_as_one() {
             settings: one.settings(),
             ..RecoveryOptions::default()
         };
-        let named = setting.map(|value| (options::LOG_FOLDERS.to_owned(), value.to_owned()));
+        let named = setting.map(|value| ("storePathCommitLog".to_owned(), value.to_owned()));
         asked.settings.extend(named);
         let outcome = open_and_recover(store, &asked);
         assert_eq!(outcome.marks, expected.marks);
@@ -403,7 +395,7 @@ fn other_folders_with_log_files_are_reported() {
     let setting = "/disk1/commitlog-a,/disk2/commitlog-b".to_owned();
     asked
         .settings
-        .insert(options::LOG_FOLDERS.to_owned(), setting);
+        .insert("storePathCommitLog".to_owned(), setting);
     let outcome = open_and_recover(store, &asked);
     finding_with_id(&outcome, "log-root-missing");
     assert!(outcome.is_limited());

@@ -10,10 +10,7 @@ use storescope_bytes::store::Store;
 use storescope_engine::input;
 use storescope_language::Language;
 use storescope_model::Fact;
-use storescope_model::versions::release::ReleaseRuleSet as _;
 use storescope_model::{Change, Finding, Outcome};
-use storescope_rocketmq::format::message::{Transaction, transaction};
-use storescope_rocketmq::release::SupportedRelease;
 
 /// The hazards that mean that a message in the log is in no queue.
 const IN_NO_QUEUE: [&str; 6] = [
@@ -86,9 +83,8 @@ impl RecoveredCase {
                 let number = |key: &str| line[key].as_i64().unwrap();
                 let stands_at = name.parse::<i64>().unwrap() + number("pos");
                 let was_read = |(from, to): &(i64, i64)| (*from..*to).contains(&stands_at);
-                let flag = i32::try_from(number("sysFlag")).unwrap();
-                let is_queued =
-                    matches!(transaction(flag), Transaction::None | Transaction::Commit);
+                // These bits mark a half message and a rollback.
+                let is_queued = ![4, 12].contains(&(number("sysFlag") & 12));
                 if is_queued && stands_at < end && verified.iter().any(was_read) {
                     found.push(Message {
                         queue: (topic.to_owned(), number("queueId")),
@@ -157,6 +153,10 @@ impl RecoveredCase {
         let hazard = self.hazard_with_id(id).unwrap().hazard.as_ref().unwrap();
         hazard.releases.iter().map(String::as_str).collect()
     }
+}
+
+fn release_count() -> usize {
+    BTreeSet::from_iter(support::cases().into_iter().map(|case| case.release)).len()
 }
 
 #[test]
@@ -267,7 +267,7 @@ fn a_lost_queue_is_not_rebuilt_while_another_is_further() {
         assert!(lost.messages("hazard-other-queue-ahead") > 0);
         assert_eq!(
             lost.releases("hazard-other-queue-ahead").len(),
-            SupportedRelease::PROVED.len()
+            release_count()
         );
     }
     let crash = recover_labelled("4.9.3/crash-cq-deleted-one");
@@ -352,7 +352,7 @@ fn without_the_committed_offsets_of_the_delay_queues_all_is_delivered_again() {
         assert_eq!(start.number("hazard-delivered-again", "messages"), units);
         assert_eq!(
             start.releases("hazard-delivered-again").len(),
-            SupportedRelease::PROVED.len()
+            release_count()
         );
     }
     let backed_up = recover_labelled("4.9.3/crash-delay-offsets-broken-bak");
@@ -363,10 +363,7 @@ fn without_the_committed_offsets_of_the_delay_queues_all_is_delivered_again() {
 #[test]
 fn with_duplication_on_nothing_new_is_queued() {
     let on = recover_labelled("4.9.3/settings-dup-crash-intact");
-    assert_eq!(
-        on.releases("hazard-new-held-back").len(),
-        SupportedRelease::PROVED.len()
-    );
+    assert_eq!(on.releases("hazard-new-held-back").len(), release_count());
     let off = recover_labelled("4.9.3/crash-intact");
     assert!(off.hazard_with_id("hazard-new-held-back").is_none());
 }
@@ -374,10 +371,7 @@ fn with_duplication_on_nothing_new_is_queued() {
 #[test]
 fn a_hole_is_accepted_and_4_9_may_wait_in_it_for_ever() {
     let hole = recover_labelled("4.9.3/crash-middle-file-missing");
-    assert_eq!(
-        hole.releases("log-hole").len(),
-        SupportedRelease::PROVED.len()
-    );
+    assert_eq!(hole.releases("log-hole").len(), release_count());
     let hangs = recover_labelled("4.9.3/clean-middle-file-missing-queues-lost");
     assert!(hangs.ours.end.after_load && hangs.number("hazard-hang", "bytes") > 0);
     assert_eq!(hangs.releases("hazard-hang"), OF_4[1..]);

@@ -6,11 +6,10 @@ use std::cell::Cell;
 use std::rc::Rc;
 use storescope_bytes::store::{ReadAt, ReadError, StorePath};
 use storescope_model::broker::RecoveryOptions;
-use storescope_rocketmq::format::consume_queue::Unit;
 
 /// A sparse queue file that reports its holes.
 struct Sparse {
-    units: Vec<(u64, Unit)>,
+    units: Vec<(u64, Vec<u8>)>,
     read: Cell<usize>,
 }
 
@@ -28,7 +27,7 @@ impl ReadAt for Sparse {
         self.read.update(|read| read + buf.len());
         buf.fill(0);
         for (at, unit) in &self.units {
-            for (at, byte) in (*at..).zip(unit.to_bytes()) {
+            for (at, byte) in (*at..).zip(unit.iter().copied()) {
                 let into = at
                     .checked_sub(offset)
                     .and_then(|at| buf.get_mut(at as usize));
@@ -47,10 +46,13 @@ fn lost_and_read(numbers: &[u64]) -> (Vec<i64>, usize) {
     files.files.retain(|path, _| path == LOG || path == "abort");
     let log = files.files.get_mut(LOG).unwrap();
     log.resize(1 << 20, 0);
-    let unit = |number: &u64| Unit {
-        offset: 500_000 + *number as i64 * 100,
-        size: 100,
-        tags_code: 0,
+    let unit = |number: &u64| {
+        [
+            &(500_000 + number * 100).to_be_bytes()[..],
+            &100u32.to_be_bytes(),
+            &[0; 8],
+        ]
+        .concat()
     };
     let queue = Rc::new(Sparse {
         units: numbers.iter().map(|no| (no * 20, unit(no))).collect(),

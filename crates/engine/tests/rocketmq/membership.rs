@@ -1,8 +1,8 @@
 //! Compares a node in controller mode with the real classes: its epochs and identity at startup,
 //! its queues before it has a role and as master, and what it truncates as a slave.
 
-use super::retention::{goldens_folder, read_goldens};
 use crate::support::case::StoreFiles;
+use crate::support::goldens::{goldens_folder, read_goldens};
 use crate::support::{
     assert_none, case_of, parallel_map, recover_with_state, recovery_options, store_of,
 };

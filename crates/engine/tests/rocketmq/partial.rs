@@ -7,8 +7,8 @@ use crate::support::{
     assert_none, case, cases_of_all_layouts, parallel_map, recover, recovery_options, store_of,
 };
 use storescope_language::Language;
+use storescope_model::replay::trace::Mark;
 use storescope_model::{Finding, Outcome, Severity};
-use storescope_rocketmq::startup::PROCESS_OFFSET;
 
 fn is_log(dir: &str) -> bool {
     dir == "commitlog" || dir.starts_with("dledger-") && dir.ends_with("/data")
@@ -62,7 +62,7 @@ fn verdict_difference(case: &Case) -> Option<String> {
     let cut = |outcome: &Outcome| {
         (
             outcome.end.kind,
-            outcome.marks.get(&PROCESS_OFFSET).copied(),
+            outcome.marks.get(&Mark::PROCESS_OFFSET).copied(),
         )
     };
     let all = usize::MAX;

@@ -2,6 +2,7 @@
 //! various file ages and disk usages.
 
 use crate::support::case::gunzip;
+use crate::support::goldens::{goldens_folder, read_goldens};
 use crate::support::{
     assert_none, case, case_of, parallel_map, recover, recovery_options, root, store_of,
 };
@@ -19,23 +20,6 @@ fn goldens() -> Vec<(&'static str, Value)> {
         &goldens_folder("CLEAN_UP", "rocketmq/retention"),
         &["4.9.3", "5.1.4", "5.5.1"],
     )
-}
-
-/// Returns the folder that an environment variable names, or else the recorded one.
-pub fn goldens_folder(variable: &str, recorded: &str) -> PathBuf {
-    let folder = std::env::var_os(variable).map(PathBuf::from);
-    folder.unwrap_or_else(|| root().join("tests/cases").join(recorded))
-}
-
-pub fn read_goldens(folder: &Path, releases: &[&'static str]) -> Vec<(&'static str, Value)> {
-    let mut all = Vec::new();
-    for release in releases {
-        let lines = gunzip(&folder.join(format!("{release}.jsonl.gz")));
-        for line in String::from_utf8(lines).unwrap().lines() {
-            all.push((*release, serde_json::from_str(line).unwrap()));
-        }
-    }
-    all
 }
 
 #[test]

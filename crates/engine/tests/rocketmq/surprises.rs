@@ -12,7 +12,6 @@ use storescope_engine::operations;
 use storescope_model::Fact;
 use storescope_model::result::check_report::CheckReport;
 use storescope_model::result::outcome::EndKind;
-use storescope_rocketmq::open::detect_version;
 
 /// Recovers the case with a label such as `5.3.3/clean-lag`.
 fn recover_labelled(label: &str) -> RecoveredCase {
@@ -487,20 +486,6 @@ fn the_confirm_offset_is_where_the_last_good_message_begins() {
     let mut marks = clean.ours.marks.iter();
     let ours = marks.find(|(mark, _)| mark.0 == "confirmOffset").unwrap().1;
     assert_eq!(ours.after, Some(confirmed));
-}
-
-#[test]
-fn properties_end_with_a_separator_from_5_2_on() {
-    let sign = |label| {
-        let narrowed = detect_version::detect_version(&recover_labelled(label).store).unwrap();
-        narrowed
-            .findings
-            .iter()
-            .map(|finding| finding.id.clone())
-            .collect::<Vec<_>>()
-    };
-    assert!(sign("5.3.3/clean-lag").contains(&"release-properties-closed".into()));
-    assert!(!sign("5.1.4/clean-lag").contains(&"release-properties-closed".into()));
 }
 
 #[test]

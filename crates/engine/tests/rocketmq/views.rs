@@ -18,7 +18,9 @@ use storescope_model::replay::trace::StoreSnapshotPoint;
 fn dump(store: &Store) -> Vec<Value> {
     let mut lines = Vec::new();
     let asked = RecoveryOptions::default();
-    storescope_rocketmq::contents::messages::dump(store, &asked, |line| lines.push(line)).unwrap();
+    input::model_for(store, &asked)
+        .dump_log_as_json(store, &asked, &mut |line| lines.push(line))
+        .unwrap();
     lines
 }
 

@@ -1,7 +1,7 @@
 //! The result diagram of every recorded case marks each loss.
 
-use super::tracks::draw_result;
 use crate::support::kafka::KafkaCase;
+use crate::support::views::draw_result;
 use crate::support::{self, kafka, parallel_map};
 use storescope_bytes::store::Store;
 use storescope_engine::operations;

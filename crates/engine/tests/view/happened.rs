@@ -2,6 +2,7 @@
 //! show.
 
 use crate::support::kafka::KafkaCase;
+use crate::support::kafka::Recover;
 use crate::support::texts::shows;
 use crate::support::{case, kafka, recover, recovery_options, store_of};
 use storescope_language::{Language, numbers};

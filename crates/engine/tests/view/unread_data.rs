@@ -6,6 +6,7 @@ use crate::support::advice::advised;
 use crate::support::advice::outcome_lines;
 use crate::support::case::StoreFiles;
 use crate::support::kafka::KafkaCase;
+use crate::support::kafka::Recover;
 use crate::support::texts::{shows, shows_with};
 use crate::support::{case, case_of, kafka, recovery_options, store_of};
 use std::collections::BTreeSet;

@@ -2,19 +2,16 @@
 //! classes whether it succeeds, what remains of the log, and which partitions and settings the log
 //! describes.
 
-use crate::support::kafka::{Case, KafkaCase, of_subject};
-use crate::support::{assert_none, compare, parallel_map};
+use super::support::kafka::{Case, KafkaCase, of_subject};
+use super::support::{assert_none, compare, parallel_map};
+use crate::open::cluster_image::ClusterImage;
+use crate::release::Release;
+use crate::{Kafka, rules};
 use serde_json::{Map, Value, json};
 use std::sync::LazyLock;
 use storescope_bytes::store::{Store, StorePath};
-use storescope_kafka::open::cluster_image::ClusterImage;
-use storescope_kafka::release::Release;
-use storescope_kafka::{Kafka, rules};
-use storescope_language::Language;
 use storescope_model::broker::{RecoveryOptions, RecoveryResult, RepairProposer, StoreAnalyzer};
 use storescope_model::result::outcome::EndKind;
-use storescope_view::common::steps;
-use storescope_view::{advice, text};
 
 static CASES: LazyLock<Vec<Case>> = LazyLock::new(|| of_subject("image"));
 
@@ -30,20 +27,9 @@ fn the_metadata_log_is_recovered_and_read_as_the_real_node_does() {
 }
 
 #[test]
-fn every_metadata_rule_matters_and_has_complete_texts() {
+fn every_metadata_rule_matters() {
     let fired = parallel_map(&CASES, |case| {
         let outcome = recover_case(case, None).outcome;
-        for language in Language::ALL {
-            let next = advice::sentence(&outcome, None, language);
-            let steps = outcome.trace.steps.iter();
-            let said = steps
-                .map(|step| steps::sentence(step, language))
-                .chain([next]);
-            let said = said.map(|sentence| sentence.to_string());
-            for said in said.chain(text::verdict_lines(&outcome, language)) {
-                assert!(!said.contains('{'), "{said}");
-            }
-        }
         let steps = outcome.trace.steps.iter();
         steps.map(|step| step.rule.clone()).collect::<Vec<_>>()
     });
@@ -96,15 +82,7 @@ fn only_a_node_that_is_not_a_controller_is_advised_to_delete_its_metadata() {
 fn recover_case(case: &Case, without: Option<&str>) -> RecoveryResult {
     let (store, asked) = (case.store(), RecoveryOptions::default());
     let release = Release::parse(&case.release).unwrap();
-    storescope_kafka::analysis::recover_without(
-        &store,
-        &asked,
-        release,
-        false,
-        without,
-        &mut |_| {},
-    )
-    .unwrap()
+    crate::analysis::recover_without(&store, &asked, release, false, without, &mut |_| {}).unwrap()
 }
 
 fn has_other_voters(case: &Case) -> bool {

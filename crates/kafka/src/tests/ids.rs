@@ -1,16 +1,15 @@
 //! Compares with the real broker which `meta.properties` and `bootstrap.checkpoint` files let a
 //! KRaft node start.
 
-use crate::support::program::{OnDisk, exit_status, storescope};
-use crate::support::sampling::sample;
-use crate::support::{assert_none, parallel_map, root};
+use super::support::sampling::sample;
+use super::support::{assert_none, parallel_map, root};
+use crate::Kafka;
+use crate::open::bootstrap;
+use crate::open::ids::{LogDirMeta, find_meta_properties_error, finding};
 use serde_json::Value;
 use std::path::PathBuf;
 use std::rc::Rc;
 use storescope_bytes::store::{Store, StorePath};
-use storescope_kafka::Kafka;
-use storescope_kafka::open::bootstrap;
-use storescope_kafka::open::ids::{LogDirMeta, find_meta_properties_error, finding};
 use storescope_model::broker::{RecoveryOptions, StoreDetector};
 use storescope_model::edit::HexBytes;
 
@@ -115,40 +114,6 @@ fn a_broker_starts_with_the_bootstrap_file_that_the_real_one_starts_with() {
         .iter()
         .map(|(release, golden)| format!("{release} {}", golden["seed"]));
     assert_none(labels, found);
-}
-
-/// Scripts rely on the exit status.
-#[test]
-fn the_exit_status_matches_the_real_broker_on_sampled_directories() {
-    let mut goldens = goldens("ids");
-    goldens.retain(|(_, golden)| golden["texts"].as_array().unwrap().len() == 1);
-    for (release, golden) in sample(&goldens, 5) {
-        let store = with_a_partition();
-        if let Some(text) = golden["texts"][0].as_str() {
-            std::fs::write(store.0.join("meta.properties"), text).unwrap();
-        }
-        std::fs::write(
-            store.0.join("server.properties"),
-            "process.roles=broker\nnode.id=1",
-        )
-        .unwrap();
-        let ours = storescope(&["recover", store.path(), "--broker", release]);
-        assert_eq!(golden["starts"], exit_status(&ours) < 2, "{golden}");
-    }
-}
-
-#[test]
-#[cfg(target_os = "linux")]
-fn a_lock_prevents_startup_only_while_it_is_held() {
-    let store = with_a_partition();
-    let recover = || storescope(&["recover", store.path(), "--broker", "kafka-3.9.2"]);
-    let held = crate::support::program::hold_lock(&store.0.join(".lock"));
-    let refused = recover();
-    assert_eq!(exit_status(&refused), 2);
-    let said = String::from_utf8(refused.stdout).unwrap();
-    assert!(said.contains("Another broker is running"), "{said}");
-    drop(held);
-    assert!(exit_status(&recover()) < 2);
 }
 
 fn with_a_partition() -> OnDisk {

@@ -1,9 +1,10 @@
 //! Tests the partition list: each row matches the real log loader, and the worst come first, also
 //! among thousands.
 
-use crate::support;
-use crate::support::kafka::{Case, KafkaCase, case, cases};
-use crate::support::{assert_none, parallel_map};
+use super::support;
+use super::support::Recover;
+use super::support::kafka::{Case, KafkaCase, case, cases};
+use super::support::{assert_none, parallel_map};
 use serde_json::Value;
 use std::rc::Rc;
 use storescope_bytes::store::{Store, StorePath};

@@ -1,16 +1,17 @@
 //! Records of `__consumer_offsets`, `__cluster_metadata` and control batches are decoded as the
 //! classes of Kafka 2.8, 3.9 and 4.4 decode them.
 
-use crate::support;
+use super::support;
+use crate::Kafka;
+use crate::format::group_record::{self, GroupRecord, GroupValue};
+use crate::format::metadata_record;
+use crate::format::schema::{Members, SchemaValue};
 use serde_json::{Map, Value, json};
 use std::rc::Rc;
 use storescope_bytes::decode::FieldTree;
 use storescope_bytes::store::{Store, StorePath};
-use storescope_engine::input;
-use storescope_kafka::format::group_record::{self, GroupRecord, GroupValue};
-use storescope_kafka::format::metadata_record;
-use storescope_kafka::format::schema::{Members, SchemaValue};
 use storescope_model::Location;
+use storescope_model::broker::{StartupSimulator, StoreBrowser, StoreDetector};
 
 struct RecordedGroupRecord {
     label: String,
@@ -231,7 +232,7 @@ fn batch(records: &[(&[u8], Option<&[u8]>)]) -> Vec<u8> {
     batch.extend([0, 0, 0, 0, 2]);
     batch.extend([0; 4]);
     batch.extend(checked);
-    let crc = storescope_kafka::format::batch::computed_crc(&batch);
+    let crc = crate::format::batch::computed_crc(&batch);
     batch[17..21].copy_from_slice(&crc.to_be_bytes());
     batch
 }
@@ -252,16 +253,13 @@ fn fields_in(topic: &str, bytes: Vec<u8>) -> FieldTree {
     let mut store = Store::new("logs");
     let place = Location::whole(&path, bytes.len() as u64);
     store.insert(path, Rc::new(bytes));
-    input::model_for(
-        &store,
-        &storescope_model::broker::RecoveryOptions::default(),
-    )
-    .decode_fields_at(
-        &store,
-        &storescope_model::broker::RecoveryOptions::default(),
-        &place,
-    )
-    .unwrap()
+    Kafka
+        .decode_fields_at(
+            &store,
+            &storescope_model::broker::RecoveryOptions::default(),
+            &place,
+        )
+        .unwrap()
 }
 
 #[test]

@@ -1,11 +1,13 @@
 //! Matches the lines that real Kafka brokers wrote to `server.log` at startup with the simulated
 //! steps.
 
-use crate::support::kafka::{KafkaCase, case, cases};
-use crate::support::kafka_archive::server_logs;
-use crate::support::{assert_none, parallel_map, root};
-use storescope_engine::input;
+use super::support::Recover;
+use super::support::kafka::{KafkaCase, case, cases};
+use super::support::kafka_archive::server_logs;
+use super::support::{assert_none, parallel_map, root};
+use crate::Kafka;
 use storescope_model::Fact;
+use storescope_model::broker::{StartupSimulator, StoreBrowser, StoreDetector};
 use storescope_model::server_log::{LineMatch, compare_server_log};
 
 /// Lines that belong to no step: those of background tasks about deleted files, and those about
@@ -57,7 +59,7 @@ const EARLIER: &str = "\
 #[test]
 fn older_lines_reveal_earlier_truncation_and_expiry() {
     let case = case("3.9.2", "crash-undamaged");
-    let broker = input::model_for(&case.store(), &case.recovery_options());
+    let broker = Kafka;
     let held = compare_server_log(&case.recover(), broker.past_data_loss_log_lines(), EARLIER);
     assert_eq!((held.same, held.others, held.before), (0, 0, 3));
     let told = held.lines.iter().map(|held| match &held.says {

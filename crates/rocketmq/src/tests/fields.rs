@@ -1,17 +1,18 @@
 //! The field trees of the bytes view match the real decoder, for every message of the dumped
 //! stores.
 
-use crate::support::case::Case;
-use crate::support::{case, cases, parallel_map, recovery_options, store_of};
+use super::support::case::Case;
+use super::support::{case, cases, parallel_map, recovery_options, store_of};
+use crate::RocketMq;
 use serde_json::Value as Json;
 use storescope_bytes::decode::fields::{FieldTree, Value};
 use storescope_bytes::store::{Store, StorePath};
-use storescope_engine::input;
 use storescope_model::Location;
 use storescope_model::broker::RecoveryOptions;
+use storescope_model::broker::{StartupSimulator, StoreBrowser, StoreDetector};
 
 fn tree(store: &Store, asked: &RecoveryOptions, path: &str, at: u64) -> FieldTree {
-    input::model_for(store, asked)
+    RocketMq
         .decode_fields_at(
             store,
             asked,

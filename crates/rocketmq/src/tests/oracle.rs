@@ -1,8 +1,8 @@
 //! Every RocketMQ case matches the real broker: whether it starts, its state after `load()` and
 //! after dispatch, and every decoded message.
 
-use crate::support::case::Case;
-use crate::support::{
+use super::support::case::Case;
+use super::support::{
     assert_few_skipped, assert_none, cases, cases_of_all_layouts, compare, parallel_map,
     recover_with_state, recovery_options, store_of, store_with_varied_threads,
 };
@@ -40,7 +40,7 @@ fn dump_disagreement(case: &Case) -> Option<String> {
     let want = Value::from(case.dump()?);
     let mut got = Vec::new();
     let (store, asked) = (store_of(case.store()), recovery_options(case));
-    storescope_rocketmq::contents::messages::dump(&store, &asked, |line| got.push(line)).unwrap();
+    crate::contents::messages::dump(&store, &asked, |line| got.push(line)).unwrap();
     compare::difference(&want, &Value::from(got), "line")
 }
 

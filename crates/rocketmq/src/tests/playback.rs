@@ -4,23 +4,24 @@
 //! The map is compared with an independent replay of the changes. Queue ends, marks, byte totals
 //! and counts are compared with the store's bytes before startup and with the golden after it.
 
-use crate::support;
-use crate::support::case::{Case, StoreFiles};
-use crate::support::sampling::sample;
-use crate::support::{
+use super::support;
+use super::support::case::{Case, StoreFiles};
+use super::support::sampling::sample;
+use super::support::{
     cases, compare, parallel_map, recover, recover_with_state, recovery_options, shared_outcome,
     store_of,
 };
+use crate::RocketMq;
+use crate::startup::PROCESS_OFFSET;
 use serde_json::Value as Json;
 use std::collections::{BTreeMap, HashSet};
 use std::ops::Range;
-use storescope_engine::input;
 use storescope_model::Phase;
+use storescope_model::broker::{StartupSimulator, StoreBrowser, StoreDetector};
 use storescope_model::replay::map::{LaneKind, StoreMap, StoreStateAtStep};
 use storescope_model::replay::sub_steps::RunOfMessages;
 use storescope_model::replay::trace::{Change, LaneEnd, LaneMove, Step};
 use storescope_model::result::outcome::{Fate, Outcome};
-use storescope_rocketmq::startup::PROCESS_OFFSET;
 
 /// The state of the files, lanes, log and marks as plain values that can be compared.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -664,7 +665,7 @@ fn inside_a_run_the_map_is_that_of_the_message() {
             else {
                 continue;
             };
-            let moments = input::model_for(&store, &recovery_options(case))
+            let moments = RocketMq
                 .record_playback_steps(
                     &store,
                     &recovery_options(case),

@@ -1,15 +1,15 @@
 //! Every recovery rule is needed: it fires in some case, and without it some case differs from the
 //! real broker.
 
-use crate::support::case::Case;
-use crate::support::{
+use super::support::case::Case;
+use super::support::{
     cases_of_all_layouts, compare, parallel_map, recovery_options, shared_outcome, store_of,
 };
+use crate::release::Release;
+use crate::rules;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
 use storescope_model::Outcome;
-use storescope_rocketmq::release::Release;
-use storescope_rocketmq::rules;
 
 /// Returns the cases and the rules that fire in each. They are computed once and shared.
 fn firing() -> &'static (Vec<Case>, Vec<BTreeSet<String>>) {
@@ -37,7 +37,7 @@ fn rules_in(outcome: &Outcome) -> BTreeSet<String> {
 fn difference_without(case: &Case, rule: &str) -> Option<String> {
     let release = Release::parse(&case.release).unwrap();
     let store = store_of(case.store());
-    let outcome = storescope_rocketmq::analysis::simulate_startup(
+    let outcome = crate::analysis::simulate_startup(
         &store,
         &recovery_options(case),
         release,

@@ -1,6 +1,6 @@
 //! Matches the lines that a RocketMQ broker logged at its last startup with the simulated steps.
 
-use crate::support::{case, recover, recovery_options, store_of};
+use super::support::{case, recover, recovery_options, store_of};
 use storescope_model::Outcome;
 use storescope_model::server_log::{LineMatch, compare_server_log};
 

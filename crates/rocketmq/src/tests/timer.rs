@@ -1,17 +1,18 @@
 //! The timer wheel's offsets and slots after startup match the real broker. So do the messages that
 //! are lost, delivered twice or delivered once.
 
-use crate::support::case::{settings_of, unpack};
-use crate::support::{assert_none, parallel_map, recover, recover_with_state, root, store_of};
+use super::support::case::{settings_of, unpack};
+use super::support::{assert_none, parallel_map, recover, recover_with_state, root, store_of};
+use crate::RocketMq;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::PathBuf;
 use std::rc::Rc;
 use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
-use storescope_engine::input;
 use storescope_model::Outcome;
 use storescope_model::broker::RecoveryOptions;
+use storescope_model::broker::{StartupSimulator, StoreBrowser, StoreDetector};
 
 const SLOT: u64 = 32;
 const SLOTS: u64 = 2 * 7 * 24 * 3600;
@@ -216,7 +217,7 @@ impl Deliveries {
             passed_by: (number("readTo") - number("queueMax")).max(0),
             ..Self::default()
         };
-        let end = outcome.marks[&storescope_rocketmq::startup::MAX_OFFSET].after;
+        let end = outcome.marks[&crate::startup::MAX_OFFSET].after;
         let end = end.unwrap();
         let recalled: BTreeSet<&str> = messages
             .iter()
@@ -288,7 +289,7 @@ fn messages(store: &Store, asked: &RecoveryOptions) -> Vec<Message> {
             came_out: properties["TIMER_DEQUEUE_MS"].is_string(),
         });
     };
-    let broker = input::model_for(store, asked);
+    let broker = RocketMq;
     broker.dump_log_as_json(store, asked, &mut add).unwrap();
     messages
 }

@@ -1,5 +1,5 @@
 //! A version is marked as tested only if `cargo xtask matrix` recorded a run for it in
-//! `docs/releases`, without a difference that is not explained.
+//! the broker's `releases.tsv`, without a difference that is not explained.
 
 use storescope_model::broker::BrokerModel;
 use storescope_model::versions::matrix::ReleaseTestResult;
@@ -16,7 +16,7 @@ const WITH_ONE_KNOWN_DIFFERENCE: [&str; 1] = [
 ];
 
 /// Asserts that a version is marked as tested exactly if it was run and no other case differed.
-fn assert_tested_versions<K: ReleaseRuleSet>(broker: &dyn BrokerModel) {
+pub fn assert_tested_versions<K: ReleaseRuleSet>(broker: &dyn BrokerModel) {
     let mut proved = Vec::new();
     for line in broker.all_releases_with_test_status() {
         let release = Release::<K>::parse(&line.release).unwrap();
@@ -30,16 +30,4 @@ fn assert_tested_versions<K: ReleaseRuleSet>(broker: &dyn BrokerModel) {
         proved.extend(agrees.then_some(line.release));
     }
     assert_eq!(proved, K::all_tested_versions());
-}
-
-#[test]
-fn rocketmq_versions_are_marked_tested_only_if_the_real_broker_agreed() {
-    assert_tested_versions::<storescope_rocketmq::release::SupportedRelease>(
-        &storescope_rocketmq::RocketMq,
-    );
-}
-
-#[test]
-fn kafka_versions_are_marked_tested_only_if_the_real_broker_agreed() {
-    assert_tested_versions::<storescope_kafka::release::SupportedRelease>(&storescope_kafka::Kafka);
 }

@@ -1,0 +1,5 @@
+//! The forms in which a store arrives, and invalid input.
+
+pub mod bad_input;
+mod forms;
+mod loose_files;

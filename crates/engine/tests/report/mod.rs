@@ -1,0 +1,5 @@
+//! Reports, their redaction, and the exports of the page.
+
+pub mod document;
+mod exports;
+mod redaction;

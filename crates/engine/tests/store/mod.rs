@@ -1,0 +1,3 @@
+//! Stores in archives.
+
+pub mod archives;

@@ -1,0 +1,74 @@
+//! A message is encoded as the real broker stores it.
+
+use super::support::kafka::KafkaCase;
+use super::support::{case_of, kafka, recovery_options, store_of};
+use crate::RocketMq;
+use crate::format::message::{self, MessageVersion};
+use crate::writing::record;
+use storescope_bytes::decode::Cursor;
+use storescope_bytes::store::{Store, StorePath};
+use storescope_model::Outcome;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::broker::{StartupSimulator, StoreBrowser, StoreDetector};
+use storescope_model::lab_action::{SimulatedMessageSpec, SimulatedWriteOrFault, WriteStage};
+use storescope_model::result::outcome::EndKind;
+
+const RELEASES: [&str; 5] = ["4.9.3", "4.9.8", "5.1.4", "5.3.3", "5.5.1"];
+
+/// Decodes every message of a real log and encodes it again.
+#[test]
+fn a_message_is_written_as_the_real_broker_writes_it() {
+    for release in RELEASES {
+        let store = store_of(case_of(release, "clean-shutdown").store());
+        let broker = RocketMq;
+        let mut written = 0;
+        let visit = &mut |_: &str, _, bytes: &[u8]| {
+            let mut cursor = Cursor::whole(bytes);
+            let frame = message::parse_size_and_magic(&mut cursor, &mut ()).unwrap();
+            let head = message::parse_header_and_body(&mut cursor, None, true, &mut ()).unwrap();
+            let version = MessageVersion::from_magic(frame.magic).unwrap();
+            let tail =
+                message::parse_topic_and_properties(&mut cursor, version, None, &mut ()).unwrap();
+            let ours = record::encode_message(&head, tail.topic, tail.properties);
+            assert!(ours.as_deref() == Some(bytes), "{release}: {head:?}");
+            written += 1;
+        };
+        broker
+            .for_each_log_entry(&store, &RecoveryOptions::default(), visit)
+            .unwrap();
+        assert!(written > 50, "{release}: {written}");
+    }
+}
+
+fn append_and_recover(
+    store: &Store,
+    asked: &RecoveryOptions,
+    message: &SimulatedMessageSpec,
+    until: WriteStage,
+) -> (Store, Outcome) {
+    let life = SimulatedWriteOrFault::Live {
+        message: message.clone(),
+        until,
+    };
+    let left = after(store, asked, &[life]).unwrap();
+    let next = operations::recover(&left, asked, false, &mut |_| {}).unwrap();
+    assert_eq!(next.outcome.end.kind, EndKind::Started, "{until:?}");
+    (left, next.outcome)
+}
+
+fn messages(store: &Store, asked: &RecoveryOptions) -> usize {
+    let mut all = 0;
+    let broker = RocketMq;
+    broker
+        .for_each_log_entry(store, asked, &mut |_, _, _| all += 1)
+        .unwrap();
+    all
+}
+
+fn after(
+    store: &Store,
+    asked: &RecoveryOptions,
+    actions: &[SimulatedWriteOrFault],
+) -> Result<Store, SimulationError> {
+    faults::apply_actions(store, asked, actions).map(|left| left.store)
+}

@@ -1,5 +1,0 @@
-//! The texts: their terms, their slots, and the findings that they describe.
-
-mod files;
-mod slots;
-mod terms;
