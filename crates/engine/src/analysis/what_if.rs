@@ -20,7 +20,7 @@ pub fn compare_scenario(
     // Count the losses of this scenario too, so that they can be compared with the baseline's.
     // A read error becomes a finding.
     drop(operations::count_losses(
-        store, &mut other, &options, &mut drop,
+        store, &mut other, &options, &mut drop, progress,
     ));
     text::fill_sentences(&mut other.outcome);
     Ok(RecoveryComparison::new(outcome, other.outcome))

@@ -143,8 +143,9 @@ pub fn count_losses(
     started: &mut RecoveryResult,
     options: &RecoveryOptions,
     visit: &mut dyn FnMut(Loss),
+    progress: &mut dyn FnMut(Progress),
 ) -> Result<(), ReadError> {
-    SUPPORTED.count_losses(original, started, options, visit)
+    SUPPORTED.count_losses(original, started, options, visit, progress)
 }
 
 impl BrokerList<'_> {
@@ -202,8 +203,9 @@ impl BrokerList<'_> {
         started: &mut RecoveryResult,
         options: &RecoveryOptions,
         visit: &mut dyn FnMut(Loss),
+        progress: &mut dyn FnMut(Progress),
     ) -> Result<(), ReadError> {
-        let counted = self.losses(original, started, options, visit, &mut |_| {});
+        let counted = self.losses(original, started, options, visit, progress);
         let outcome = &mut started.outcome;
         match counted {
             Ok(losses) => outcome.losses = losses,

@@ -211,7 +211,7 @@ fn a_redacted_capsule_gives_the_same_results_under_aliases() {
     let packed = packed(&store, &asked, false);
     let unnamed = input::open(capsule_as_input(&packed));
     let mut truth = operations::recover(&store.store, &asked, false, &mut |_| {}).unwrap();
-    operations::count_losses(&store.store, &mut truth, &asked, &mut drop).unwrap();
+    operations::count_losses(&store.store, &mut truth, &asked, &mut drop, &mut drop).unwrap();
     let mut aliased = truth.outcome.clone();
     Aliases::default().replace_in_outcome(&mut aliased);
     let again = support::recover(&unnamed.store, &RecoveryOptions::default());
@@ -307,7 +307,7 @@ fn a_page_with_a_capsule_in_it_is_taken_for_the_capsule() {
     let asked = now(&case);
     let store = input::open(store_of(case.store()));
     let mut truth = operations::recover(&store.store, &asked, false, &mut |_| {}).unwrap();
-    operations::count_losses(&store.store, &mut truth, &asked, &mut drop).unwrap();
+    operations::count_losses(&store.store, &mut truth, &asked, &mut drop, &mut drop).unwrap();
     let packed = packed(&store, &asked, false);
     let empty = r#"<!DOCTYPE html><script type="text/plain" id="capsule-inside"></script>"#;
     let mut page = Vec::new();
@@ -362,7 +362,8 @@ fn a_report_from_a_capsule_is_the_report_from_the_store() {
     let capsule = input::open(capsule_as_input(&packed(&store, &asked, true)));
     let [ours, theirs] = [store, capsule].map(|opened| {
         let mut started = operations::recover(&opened.store, &asked, false, &mut |_| {}).unwrap();
-        operations::count_losses(&opened.store, &mut started, &asked, &mut drop).unwrap();
+        operations::count_losses(&opened.store, &mut started, &asked, &mut drop, &mut drop)
+            .unwrap();
         assert_eq!(started.outcome.end.kind, EndKind::Started);
         started.outcome.candidates.clear();
         let wanted = ReportOptions {

@@ -183,7 +183,7 @@ fn assert_lesson_answer(id: &str, case: &str, real: Value) {
     let asked = RecoveryOptions::default();
     let start = |store: &Store| operations::recover(store, &asked, false, &mut |_| {}).unwrap();
     let mut recovered = start(&opened.store);
-    operations::count_losses(&opened.store, &mut recovered, &asked, &mut drop).unwrap();
+    operations::count_losses(&opened.store, &mut recovered, &asked, &mut drop, &mut drop).unwrap();
     let outcome: Value = serde_json::from_str(&recovered.outcome.to_json()).unwrap();
     let positions = operations::consumer_offsets(&opened.store, &recovered, &asked).unwrap();
     let positions = serde_json::to_value(positions).unwrap();

@@ -130,6 +130,22 @@ fn the_summary_of_another_version_keeps_its_verdict_and_omits_its_lists() {
     assert!(levels.is_some(), "the step on which they part");
 }
 
+#[test]
+fn a_comparison_reports_progress_while_it_counts_the_losses() {
+    // Progress is reported every 8 MiB, and this log has 12.
+    let files = support::incidents::site("rocketmq-full-disk-unread");
+    let node = files.open();
+    let (store, asked) = (node.store(), node.options());
+    let what_if = WhatIf::with_release(asked, "rocketmq-4.7.1".to_owned());
+    let baseline = under(store, asked, "rocketmq-4.6.0");
+    let (mut of_recovery, mut of_comparison) = (0, 0);
+    what_if.recover(store, &mut |_| of_recovery += 1).unwrap();
+    let count = &mut |_| of_comparison += 1;
+    let compared = what_if.compare(store, &baseline, count).unwrap().outcome;
+    assert!(compared.losses.is_some(), "{:?}", compared.end);
+    assert!(of_comparison > of_recovery, "{of_comparison} reports");
+}
+
 /// Only the commit log is provided, so no file reveals the version.
 #[test]
 fn every_candidate_gets_a_verdict_if_the_files_do_not_reveal_the_version() {

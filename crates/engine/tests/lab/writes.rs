@@ -175,7 +175,7 @@ fn an_empty_store_has_its_first_messages() {
         // Data that the lab removed beforehand does not count as a loss.
         let left = faults::apply_actions(&store, &asked, &[SimulatedWriteOrFault::Empty]).unwrap();
         let mut started = operations::recover(&left.store, &asked, false, &mut |_| {}).unwrap();
-        operations::count_losses(&left.held, &mut started, &asked, &mut drop).unwrap();
+        operations::count_losses(&left.held, &mut started, &asked, &mut drop, &mut drop).unwrap();
         assert_eq!(started.outcome.losses.unwrap().lost(), 0, "{release}");
         assert!(empty.get(&StorePath::new("abort")).is_none());
         let actions = [
