@@ -228,7 +228,7 @@ fn every_answer_is_short_consistent_and_can_be_followed() {
         damaged.len()
     );
     // A sample is too small for this share.
-    if is_complete && long.len() * 9 > damaged.len() {
+    if is_complete && long.len() * 10 > damaged.len() {
         faults.extend(long);
     }
     let fewest_healthy = if is_complete { names.len() / 12 } else { 0 };
