@@ -130,6 +130,22 @@ fn the_script_refuses_a_store_with_an_extra_file() {
     assert!(said.contains("more files now"), "{said}");
 }
 
+/// A browser does not show the link, so the plan could not take its files into account.
+#[test]
+fn the_script_refuses_a_link_to_files_that_were_not_analysed() {
+    let script = default_script();
+    let disk = OnDisk::empty("a linked folder");
+    fs::write(disk.0.join("orders.enc"), "the only copy").unwrap();
+    symlink(&disk.0, script.store.0.join("consumequeue/backup")).unwrap();
+    let done = script.run(&["sh"], "copy");
+    let said = String::from_utf8(done.stderr).unwrap();
+    assert!(
+        !done.status.success() && said.contains("more files now"),
+        "{said}"
+    );
+    assert!(disk.0.join("orders.enc").exists());
+}
+
 #[test]
 fn the_script_accepts_a_settings_file_in_the_store() {
     let script = default_script();

@@ -82,6 +82,32 @@ fn a_folder_without_a_certain_place_is_left_to_the_operator() {
     assert_needs_the_operator(&store, "Move backup out");
 }
 
+/// Neither a link to an empty folder nor one that leaves the archive shows what the host has there.
+#[test]
+fn a_folder_with_a_link_is_left_to_the_operator_in_an_archive_too() {
+    for target in [None, Some("../../empty"), Some("/mnt/backups")] {
+        let mut store = renamed_partition();
+        let path = |name| store.store.join(name);
+        fs::rename(path("orders-0.bak"), path("orders-0")).unwrap();
+        for folder in ["backup", "../empty"] {
+            fs::create_dir(path(folder)).unwrap();
+        }
+        if let Some(target) = target {
+            std::os::unix::fs::symlink(target, path("backup/link")).unwrap();
+        }
+        store.shorten_indexes();
+        let expected = target.map_or("repair", |_| "configure");
+        assert_eq!(action(&store), expected, "{target:?}");
+
+        let mut tar = tar::Builder::new(Vec::new());
+        tar.follow_symlinks(false);
+        tar.append_dir_all("node", path("..")).unwrap();
+        store.store = store.folder.path().join("node.tar");
+        fs::write(&store.store, tar.into_inner().unwrap()).unwrap();
+        assert_eq!(action(&store), expected, "{target:?} in the archive");
+    }
+}
+
 const TIERED_EPOCHS: &str = "tiered-0/leader-epoch-checkpoint";
 
 fn tiered_broker() -> Scratch {

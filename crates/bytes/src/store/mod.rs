@@ -189,6 +189,8 @@ pub struct Store {
     pub memo: memo::Memo,
     /// The folders that a symbolic link in the input leads to. Their contents are listed twice.
     pub link_targets: BTreeSet<StorePath>,
+    /// The links and the special files of the archive that this store was listed from.
+    pub(crate) irregular_entries: Rc<BTreeSet<StorePath>>,
     pub surroundings: Rc<surroundings::Surroundings>,
     /// What else the broker's host shows. A copy of a store has none.
     pub host: Option<Rc<host::ListedHost>>,
@@ -380,6 +382,28 @@ impl Store {
         self.unlisted.iter()
     }
 
+    /// Records that an archive has a link or a special file at `path`.
+    pub(crate) fn note_irregular(&mut self, path: StorePath) {
+        Rc::make_mut(&mut self.irregular_entries).insert(path);
+    }
+
+    /// Takes over the links and the special files of `source`, whose files move to `folder`.
+    pub(crate) fn adopt_irregular_entries(&mut self, source: &Store, folder: &StorePath) {
+        for path in source.irregular_entries.iter() {
+            self.note_irregular(folder.join(path.as_str()));
+        }
+    }
+
+    /// Returns the links, the special files and the unreadable entries at or below `folder`, as
+    /// far as the archive or the disk shows them. A browser shows none.
+    pub(crate) fn entries_with_hidden_content(&self, folder: &StorePath) -> Vec<StorePath> {
+        let is_within = |path: &&StorePath| *path == folder || path.below(folder).is_some();
+        let entries = self.irregular_entries.iter().filter(is_within).cloned();
+        #[cfg(not(target_arch = "wasm32"))]
+        let entries = entries.chain(disk::entries_with_hidden_content(self, folder));
+        entries.collect()
+    }
+
     /// Discards the listing error at `path`. Use it for a path that recovery does not depend on.
     pub fn forget_unlisted(&mut self, path: &StorePath) {
         self.unlisted.remove(path);
@@ -391,6 +415,7 @@ impl Store {
         Self {
             name: self.name.clone(),
             unlisted: self.unlisted.clone(),
+            irregular_entries: self.irregular_entries.clone(),
             disk: self.disk,
             failed_reads: self.failed_reads.clone(),
             memo: self.memo.clone(),
@@ -492,6 +517,9 @@ impl Store {
             failed_reads: self.failed_reads.clone(),
             memo: self.memo.clone(),
             link_targets: self.link_targets.iter().filter_map(relative).collect(),
+            irregular_entries: Rc::new(
+                self.irregular_entries.iter().filter_map(relative).collect(),
+            ),
             ..Store::new(dir.name())
         };
         let files = self.files();

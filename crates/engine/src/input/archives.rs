@@ -258,6 +258,7 @@ fn insert_at(store: &mut Store, folder: StorePath, inner: &Store) {
     store
         .link_targets
         .extend(targets.map(|path| folder.join(path.as_str())));
+    store.adopt_irregular_entries(inner, &folder);
     store.insert_dir(folder.clone());
     for dir in inner.dirs() {
         store.insert_dir(folder.join(dir.as_str()));

@@ -65,7 +65,6 @@ impl Safeguard<'_> {
             if let Some(messages) = self.irreplaceable_in(files, from, repair)? {
                 return Ok(Some(obstacle_finding(target, messages)));
             }
-            #[cfg(not(target_arch = "wasm32"))]
             if self.has_unjudged_content(target, repair) {
                 return Ok(Some(obstacle_finding(target, 0)));
             }
@@ -75,7 +74,6 @@ impl Safeguard<'_> {
 
     /// Returns true if `target` is a folder with an entry that is a link or cannot be read, unless
     /// that entry leads to the broker's own files.
-    #[cfg(not(target_arch = "wasm32"))]
     fn has_unjudged_content(&self, target: &StorePath, repair: &Repair) -> bool {
         let leads_to_own_files = |entry: &StorePath| {
             let folder = self.store.only_folder(entry);
@@ -84,7 +82,9 @@ impl Safeguard<'_> {
             files.any(|(path, _)| self.broker.is_expendable(path, repair) != Expendable::No)
         };
         self.store.is_dir(target)
-            && !storescope_bytes::store::disk::entries_with_hidden_content(self.store, target)
+            && !self
+                .store
+                .entries_with_hidden_content(target)
                 .iter()
                 .all(leads_to_own_files)
     }

@@ -176,6 +176,7 @@ fn add_directory(store: &mut Store, directory: &Store) {
     for dir in directory.dirs() {
         store.insert_dir(dir.clone());
     }
+    store.adopt_irregular_entries(directory, &StorePath::new(""));
     for (path, error) in directory.unlisted() {
         store.note_unlisted(path.clone(), error.clone());
     }

@@ -109,6 +109,7 @@ pub(crate) fn merge_log_folders_of_host(
 
 /// Keeps what could not be listed in `folder`, whose files move to `target`, from looking absent.
 fn copy_listing_errors(folder: &Store, store: &mut Store, target: &StorePath) {
+    store.adopt_irregular_entries(folder, target);
     for (name, error) in folder.unlisted() {
         store.note_unlisted(
             StorePath::new(target.join(name.as_str()).as_str()),

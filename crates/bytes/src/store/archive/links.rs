@@ -103,6 +103,10 @@ impl ArchiveListing {
         link: &StorePath,
     ) -> Result<(), ArchiveError> {
         let contents = self.store.rooted_at(target);
+        for entry in contents.irregular_entries.iter() {
+            self.charge_memory(link.as_str().len().saturating_add(entry.as_str().len()))?;
+        }
+        self.store.adopt_irregular_entries(&contents, link);
         for dir in contents.dirs() {
             let dir = link.join(dir.as_str());
             self.charge_memory(dir.as_str().len())?;

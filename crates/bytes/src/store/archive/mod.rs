@@ -428,6 +428,7 @@ impl ArchiveListing {
 
     fn insert_symlink(&mut self, path: StorePath, target: &str) -> Result<(), ArchiveError> {
         self.charge_memory(target.len())?;
+        self.store.note_irregular(path.clone());
         self.links.push(Symlink::new(path, target));
         Ok(())
     }
@@ -439,6 +440,7 @@ impl ArchiveListing {
             path.as_str(),
             "it is a link whose target is not in the archive; pack the store with `tar -h`",
         );
+        self.store.note_irregular(path.clone());
         self.store.note_unlisted(path, why);
     }
 

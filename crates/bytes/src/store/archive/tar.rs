@@ -373,7 +373,10 @@ fn add_entry(
         EntryContent::UnknownSparseFormat { size } => {
             listing.insert_unreadable(path, size, SkipReason::Method);
         }
-        EntryContent::Special => listing.record_skipped(SkipReason::Special, path.as_str()),
+        EntryContent::Special => {
+            listing.record_skipped(SkipReason::Special, path.as_str());
+            listing.store.note_irregular(path);
+        }
     }
     Ok(next_header)
 }
