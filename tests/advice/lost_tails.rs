@@ -97,6 +97,25 @@ fn a_repair_of_all_nodes_erases_the_entries_of_the_slave_too() {
     }
 }
 
+/// The slave had messages that its master lacks, and has lost exactly those.
+#[test]
+fn equal_logs_need_a_repair_if_only_the_slave_has_entries_past_the_end() {
+    const MASTER_END: i64 = 1_935_924;
+    const FILE_START: i64 = 1_835_008;
+    let cluster = Cluster::unpack("rocketmq-master-behind");
+    let file = cluster.path(&format!("s/store/commitlog/{FILE_START:020}"));
+    overwrite(&file, (MASTER_END - FILE_START) as u64, &[0; 20_000]);
+    cluster.assert_equal_logs();
+    let stale = || ["m/store", "s/store"].map(|it| entries_from(&cluster.path(it), MASTER_END));
+    assert_eq!(stale(), [0, 35]);
+
+    let advice = cluster.expect("replicas", 1);
+    assert!(advice.starts_with("Do not start any node"), "{advice}");
+    assert!(advice.contains("repair --all-nodes"), "{advice}");
+    cluster.expect(REPAIR, 0);
+    assert_eq!(stale(), [0, 0]);
+}
+
 /// The commit log was deleted, and the queues began again. With its offsets at the queues' ends,
 /// the group got none of the 20 new messages from 4.7.1.
 #[test]

@@ -2,6 +2,7 @@
 
 use crate::support::cluster::{Cluster, REPAIR, problem_ids};
 use crate::support::incidents::overwrite;
+use crate::support::texts::shows;
 use std::fs;
 use std::path::PathBuf;
 
@@ -78,6 +79,29 @@ fn both_versions_of_an_old_batch_are_exported() {
     let exported = exported.iter().map(|row| row["offset"].as_i64().unwrap());
     let exported: Vec<_> = exported.collect();
     assert_eq!(exported, [&offsets[..], &offsets[..]].concat());
+}
+
+#[test]
+fn a_batch_that_is_too_large_to_export_is_not_overwritten() {
+    const HEADER: usize = 61;
+    const ZSTD: u8 = 4;
+    let cluster = old_fork();
+    let path = &segments(&cluster, "k2", "orders-0")[0];
+    let bytes = fs::read(path).unwrap();
+    let end = 12 + u32::from_be_bytes(bytes[8..12].try_into().unwrap()) as usize;
+    let mut batch = [&bytes[..HEADER], &crate::kafka::losses::huge_record()].concat();
+    let length = batch.len() as u32 - 12;
+    batch[8..12].copy_from_slice(&length.to_be_bytes());
+    batch[22] = batch[22] & !7 | ZSTD;
+    let checksum = crc32c::crc32c(&batch[21..]);
+    batch[17..21].copy_from_slice(&checksum.to_be_bytes());
+    fs::write(path, [&batch, &bytes[end..]].concat()).unwrap();
+    for index in ["index", "timeindex"] {
+        fs::remove_file(path.with_extension(index)).unwrap();
+    }
+    let said = cluster.expect(REPAIR, 3);
+    assert!(shows(&said, "nodes.unexported"), "{said}");
+    assert!(fs::read(path).unwrap().starts_with(&batch));
 }
 
 #[test]

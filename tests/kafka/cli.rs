@@ -1,7 +1,7 @@
 //! Tests the command line on Kafka log directories: its output, its exit statuses, and that it
 //! modifies nothing.
 
-use super::losses::too_large_to_open;
+use super::losses::{huge_record_after_damage, too_large_to_open};
 use crate::support::compare;
 use crate::support::kafka::{Case, KafkaCase, case};
 use serde_json::Value;
@@ -142,6 +142,26 @@ fn recover_lists_the_partitions_worst_first() {
     assert_eq!(&first["logEnd"]["after"], end);
     assert!(worst.contains(first["name"].as_str().unwrap()), "{said}");
     assert!(worst.ends_with(&format!(" → {end}")), "{said}");
+}
+
+#[test]
+fn a_batch_that_is_too_large_to_export_is_neither_called_exported_nor_truncated() {
+    let store = tempfile::tempdir_in(fixtures::scratch_folder()).unwrap();
+    let log = store.path().join("orders-0/00000000000000000000.log");
+    fs::create_dir(log.parent().unwrap()).unwrap();
+    fs::write(log, huge_record_after_damage()).unwrap();
+    let run = |call| {
+        let call = format!("{call} --broker kafka-3.9.2 --replicas 1");
+        crate::support::scratch::run(&call, store.path(), &[])
+    };
+    let export = run("export --lost");
+    assert_eq!((export.status.code(), export.stdout.len()), (Some(1), 0));
+    let notes = String::from_utf8(export.stderr).unwrap();
+    assert!(
+        notes.contains("1 message could not be decompressed"),
+        "{notes}"
+    );
+    assert_eq!(run("guard").status.code(), Some(4));
 }
 
 #[test]

@@ -99,24 +99,32 @@ fn records_in_a_batch_too_large_to_decompress_are_not_counted() {
     assert!(counted.is_err(), "{counted:?}");
 }
 
+/// Returns a zstd frame that begins a record of 136 MiB.
+pub fn huge_record() -> Vec<u8> {
+    const FRAME_HEADER: [u8; 6] = [0x28, 0xb5, 0x2f, 0xfd, 0, 0x38];
+    const ZEROS_OF_128_KIB: [u8; 4] = [2, 0, 0x10, 0];
+    const RAW_BLOCK_WITH_LENGTH: [u8; 8] = [0x28, 0, 0, 0x80, 0x80, 0x80, 0x88, 1];
+    [
+        &FRAME_HEADER[..],
+        &RAW_BLOCK_WITH_LENGTH,
+        &ZEROS_OF_128_KIB.repeat(1100),
+    ]
+    .concat()
+}
+
+/// Returns a segment in which a batch with the [`huge_record`] follows a damaged one.
+pub fn huge_record_after_damage() -> Vec<u8> {
+    let mut damaged = batch(0, 1, &[12, 0, 0, 0, 1, 0, 0]);
+    damaged[17] ^= 1;
+    let mut large = batch(4, 1, &huge_record());
+    large[7] = 1;
+    [damaged, large].concat()
+}
+
 /// Kafka has no limit on a batch's expansion, so a truncation destroys an intact record.
 #[test]
 fn a_truncated_batch_that_is_too_large_to_decompress_is_intact() {
-    const FRAME_HEADER: [u8; 6] = [0x28, 0xb5, 0x2f, 0xfd, 0, 0x38];
-    const ZEROS_OF_128_KIB: [u8; 4] = [2, 0, 0x10, 0];
-    // A raw block begins a record of 136 MiB.
-    const RECORD_LENGTH: [u8; 8] = [0x28, 0, 0, 0x80, 0x80, 0x80, 0x88, 1];
-    let frame = [
-        &FRAME_HEADER[..],
-        &RECORD_LENGTH,
-        &ZEROS_OF_128_KIB.repeat(1100),
-    ]
-    .concat();
-    let mut damaged = batch(0, 1, &[12, 0, 0, 0, 1, 0, 0]);
-    damaged[17] ^= 1;
-    let mut large = batch(4, 1, &frame);
-    large[7] = 1;
-    let store = store_of(Rc::new([damaged, large].concat()));
+    let store = store_of(Rc::new(huge_record_after_damage()));
     let asked = case("3.9.2", "torn-tail").recovery_options();
     let losses = support::losses::lost_messages(&store, &asked);
     let last = losses.last().unwrap();
