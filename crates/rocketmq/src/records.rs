@@ -151,12 +151,17 @@ impl<'r> Record<'r> {
         self.topic == Some(topic.as_bytes())
     }
 
+    /// Returns true if zeros have overwritten the end of the properties, which are text.
+    pub(crate) fn has_zeroed_properties(&self) -> bool {
+        self.properties.ends_with(&[0])
+    }
+
     /// Returns true if zeros have overwritten a property that identifies or routes the message,
     /// such as `KEYS` or `REAL_TOPIC`.
     ///
     /// The body checksum does not cover the properties, so recovery accepts such a record.
     pub(crate) fn has_zeroed_key_properties(&self) -> bool {
-        if !self.properties.ends_with(&[0]) {
+        if !self.has_zeroed_properties() {
             return false;
         }
         let needed: &[&str] = match self.topic.map(message::decode_text).as_deref() {

@@ -1,6 +1,8 @@
 //! Startups that destroy nothing, and after which consumers cannot read intact or new messages.
 
 use super::*;
+use crate::support::incidents::{json, overwrite, read};
+use crate::support::steps::run_printed_repair;
 
 /// The real broker had lost its metadata, and served none of the records of these partitions.
 #[test]
@@ -51,4 +53,30 @@ fn entries_past_the_end_of_the_log_are_held_until_they_are_erased() {
         "{log}"
     );
     assert_starts(&store, "");
+}
+
+/// A slave keeps a message whose checksummed body is intact, and fetches only what follows it.
+#[test]
+fn a_slave_fetches_a_last_message_with_zeroed_properties_again() {
+    const FILE: &str = "commitlog/00000000000001835008";
+    // The first message loses its keys, and the second only its last property. The third is the
+    // last of the log, so that nothing is truncated.
+    for (record, zeros) in [
+        (98_651..99_199, 60),
+        (98_651..99_199, 9),
+        (113_876..114_230, 9),
+    ] {
+        let mut store = Scratch::unpack("cluster/rocketmq-master-behind")
+            .with("--broker rocketmq-5.3.3 --at 2027-01-01T08:42:56Z");
+        store.store.push("s/store");
+        let log_file = store.store.join(FILE);
+        overwrite(&log_file, record.end - zeros, &[0; 4096]);
+        let log = assert_held(&store, "--check-replicas true");
+        assert!(log.contains("1 intact or new message"), "{log}");
+        assert_eq!(json(&store, "recover")["advice"]["action"], "repair");
+
+        assert!(run_printed_repair(&store));
+        assert_eq!(read(&log_file, record.start), [0; 300]);
+        assert_starts(&store, "--check-replicas true");
+    }
 }

@@ -31,6 +31,7 @@ pub(super) fn rules(outcome: &Outcome, loaded: &LoadedBroker) -> DestructionRule
         deleted_logs: logs.filter(is_deleted).map(|log| log.dir.clone()).collect(),
         renames_deleted_logs: loaded.policy.knows_stray,
         remains_from: None,
+        resumes_fetching_at: None,
         displaced_from: None,
         expired: BTreeSet::new(),
         offsets_topic: Some(layout::GROUPS_TOPIC),

@@ -121,6 +121,8 @@ pub struct DestructionRules {
     /// The offset from which new messages displace those that a queue lacks, by the queue's name.
     /// It is 0 for an unlisted queue. There is no map if this node assigns no queue offsets.
     pub displaced_from: Option<BTreeMap<String, i64>>,
+    /// The end of a slave's commit log. It fetches nothing before that offset again.
+    pub resumes_fetching_at: Option<i64>,
     /// The log offsets of the messages that the broker discards because they are overdue.
     pub expired: BTreeSet<i64>,
     pub deletions: Vec<Deletion>,
@@ -161,11 +163,20 @@ impl DestructionRules {
 
     /// Returns true if `loss` is intact, and stays on disk without being delivered.
     fn withholds(&self, loss: &Loss) -> bool {
-        matches!(loss.fate, LossFate::Unreachable | LossFate::Undelivered)
+        let is_unserved = matches!(loss.fate, LossFate::Unreachable | LossFate::Undelivered)
             && loss.readable
             && !loss.refetched
             && loss.kind != Some(LossKind::Aborted)
-            && !self.erases(loss)
+            && !self.erases(loss);
+        is_unserved || self.displaces_intact_copy(loss)
+    }
+
+    /// Returns true if `loss` is the damaged last message of a slave, which therefore never fetches
+    /// the master's intact one.
+    fn displaces_intact_copy(&self, loss: &Loss) -> bool {
+        let place = loss.physical_offset.zip(loss.size);
+        let end = place.map(|(offset, size)| offset.saturating_add_unsigned(size));
+        loss.fate == LossFate::Damaged && end.is_some() && end == self.resumes_fetching_at
     }
 
     /// Returns true if the broker withholds `loss` only because of the outage.

@@ -57,3 +57,17 @@ pub(super) fn index_after_log_end(
         Finding::new(ids::LOG_ENDS_BEFORE_INDEX, Severity::Warning, place, facts)
     }))
 }
+
+/// Returns true if the last byte that recovery keeps is zero, as after properties that were not
+/// written completely.
+pub(super) fn ends_in_zero(store: &Store, started: &RecoveryResult) -> Result<bool, ReadError> {
+    let memory = started.memory.downcast_ref::<BrokerStateAfterStartup>();
+    let Some(end) = memory
+        .map(|memory| memory.log.max_offset())
+        .filter(|end| *end > 0)
+    else {
+        return Ok(false);
+    };
+    let last = layout::read_at_offset(store, &layout::log_dir(store), end.saturating_sub(1), 1)?;
+    Ok(last == [0])
+}

@@ -85,6 +85,9 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
         Ok(DestructionRules {
             roles: [(StorePath::new(""), role)].into(),
             displaced_from: queue_gaps::displaced_offsets(started).filter(|_| !is_slave),
+            resumes_fetching_at: memory
+                .filter(|_| is_slave)
+                .map(|memory| memory.log.max_offset()),
             expired: memory.map(|it| it.expired.clone()).unwrap_or_default(),
             ..DestructionRules::default()
         })
@@ -94,9 +97,11 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
         &self,
         store: &Store,
         started: &RecoveryResult,
-        _options: &RecoveryOptions,
+        options: &RecoveryOptions,
     ) -> Result<bool, ReadError> {
-        log_end::is_contradicted(store, started)
+        let is_slave = replication::is_fixed_slave(store, options, &settings_of(store, options));
+        Ok(is_slave && log_end::ends_in_zero(store, started)?
+            || log_end::is_contradicted(store, started)?)
     }
 
     fn comes_last(&self, repair: &Repair) -> bool {
@@ -271,7 +276,15 @@ pub(super) fn visit_annotated_losses(
             annotate(loss);
         }
     };
-    let defects = losses::scan_losses(original, recovery, &settings, &mut sort_out, progress)?;
+    let can_refetch = fetching.is_some() && !options.has_equal_replicas;
+    let defects = losses::scan_losses(
+        original,
+        recovery,
+        &settings,
+        can_refetch,
+        &mut sort_out,
+        progress,
+    )?;
     // If other queues lack entries too, all need rebuilding, and every record without one counts.
     if !lacks_other_entries && let Some(running) = running {
         timer::remove_enqueued(&mut timed, &running, &settings)?;

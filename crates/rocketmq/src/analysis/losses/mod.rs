@@ -148,10 +148,13 @@ impl QueueDefects {
 /// Passes each lost message to `visit`, and returns all defects of the queues. `recovery` ran on
 /// the `input` or on an edited copy. A failed startup loses only what it has truncated, and one
 /// without stages has no recovered store to compare.
+///
+/// `can_refetch` is true for a follower whose master may have a better copy of its last message.
 pub(crate) fn scan_losses(
     input: &Store,
     recovery: &RecoveryResult,
     settings: &Settings,
+    can_refetch: bool,
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<QueueDefects, ReadError> {
@@ -192,6 +195,7 @@ pub(crate) fn scan_losses(
         log_start: log_range.start,
         skips_old_files: log_range.skips_old_files,
         log_end: log_range.end,
+        can_refetch,
         corrupt: CorruptRanges::default(),
         recovered_log: RecoveredLog::new(normalized, &recovered),
         special_queues: RocksDbAndBatchQueues::detect(&Layout::of(normalized), settings),
@@ -383,6 +387,9 @@ struct LossFinder<'a, 's> {
     skips_old_files: bool,
     /// The end of the log when the broker is ready.
     log_end: i64,
+    /// True if truncating the last message makes the node fetch it again. It then counts as damaged
+    /// whichever of its properties are zeroed.
+    can_refetch: bool,
     corrupt: CorruptRanges,
     recovered_log: RecoveredLog<'s>,
     special_queues: RocksDbAndBatchQueues,
@@ -598,8 +605,15 @@ impl<'s> LossFinder<'_, 's> {
         let is_undelivered = self
             .undelivered
             .is_some_and(|offsets| offsets.contains(&record.offset));
-        let has_key_properties = !record.has_zeroed_key_properties()
-            || self.recovered_log.has_restored_properties(record)?;
+        let needs_all_properties = self.can_refetch && record.end() == self.log_end;
+        let is_zeroed = |record: &Record<'_>| {
+            record.has_zeroed_key_properties()
+                || needs_all_properties && record.has_zeroed_properties()
+        };
+        let has_key_properties = !is_zeroed(record)
+            || self
+                .recovered_log
+                .has_restored_properties(record, is_zeroed)?;
         let fate = if record.end() > self.log_end {
             LossFate::Cut
         } else if !is_reachable {

@@ -133,15 +133,19 @@ impl<'s> RecoveredLog<'s> {
     }
 
     /// Returns true if a repair has restored the properties of an input record, in which zeros had
-    /// overwritten them.
-    pub fn has_restored_properties(&mut self, record: &Record<'_>) -> Result<bool, ReadError> {
+    /// overwritten them. `is_zeroed` says which zeros count.
+    pub fn has_restored_properties(
+        &mut self,
+        record: &Record<'_>,
+        is_zeroed: impl Fn(&Record<'_>) -> bool,
+    ) -> Result<bool, ReadError> {
         let Some(file_index) = self.file_at(record.offset) else {
             return Ok(false);
         };
         self.record_satisfies(file_index, record.offset, |recovered| {
             recovered.size == record.size
                 && recovered.body_crc == record.body_crc
-                && !recovered.has_zeroed_key_properties()
+                && !is_zeroed(recovered)
         })
     }
 
