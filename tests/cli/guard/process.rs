@@ -91,6 +91,17 @@ fn an_analysis_that_is_killed_before_its_decision_holds() {
     assert!(log.contains("--accept"), "{log}");
 }
 
+/// Only the check that was killed would have printed the token of the interrupted repair.
+#[test]
+fn a_half_repaired_store_gets_no_token_for_an_unchecked_startup() {
+    let store = small_damaged();
+    fs::write(store.store.join(".storescope-repair"), "undo.zip\n0\n").unwrap();
+    let (parent, checker, _pipe) = start_blocked_check(&store);
+    send_signal("KILL", &checker);
+    let (status, log) = status_and_log(parent.wait_with_output().unwrap());
+    assert!(status == HELD && !log.contains("--accept"), "{log}");
+}
+
 /// With a file size limit of 0, the kernel kills the analysis when it writes the capsule.
 #[test]
 fn an_analysis_that_is_killed_after_it_has_decided_to_hold_still_holds() {

@@ -3,7 +3,8 @@
 use super::message::{Wording, paths_of};
 use super::replica_check::AwaitedLog;
 use super::target::Gaps;
-use super::{Report, open_files, patience, repair, saved, target, undecided};
+use super::undecided::FoundStore;
+use super::{Report, open_files, patience, repair, saved, target};
 use crate::args::Args;
 use crate::commands::repair::unattended::Repairer;
 use crate::exit::await_parent;
@@ -61,6 +62,12 @@ impl From<String> for Failure {
 /// Checks the store. This ends the process, because the parent prints every note.
 pub fn run(args: &Args) -> ! {
     patience::report_progress();
+    if let Some(store) = FoundStore::of_parent() {
+        if let Some(token) = store.token() {
+            send(&Report::Token(token));
+        }
+        process::exit(0);
+    }
     let mut result = check(args.clone());
     if result == Ok(Round::Repaired) {
         let mut read_only = args.clone();
@@ -85,27 +92,20 @@ pub(super) fn send(report: &Report) {
 }
 
 fn check(mut args: Args) -> Result<Round, Failure> {
-    let given = args.paths.clone();
-    // Reading the settings may hang or crash too. A half-repaired store needs its own token.
-    if !given.is_empty() && Mark::in_directories(&given).is_none() {
-        send(&Report::Token(undecided::token_of(&given)));
-    }
+    // Reading the settings may hang or crash too.
+    send(&Report::Found(FoundStore::given(&args.paths)));
     let completed = target::complete(&mut args);
     if completed.is_err() {
         // The hold needs no analysis, but completing the repair would.
         args.guard.repair_folder = None;
     }
     // This comes first, because a half-repaired store may fail its analysis.
-    let mark = Mark::in_directories(&args.paths);
-    let has_mark = mark.is_some();
-    if let Some(round) = settle_interrupted_repair(&args, mark) {
+    if let Some(round) = settle_interrupted_repair(&args, Mark::in_directories(&args.paths)) {
         return completed.map(|_| round);
     }
     let unread = completed.iter().flat_map(|gaps| &gaps.unread_directories);
-    let directories: Vec<_> = args.paths.iter().chain(unread).cloned().collect();
-    if directories != given || has_mark {
-        send(&Report::Token(undecided::token_of(&directories)));
-    }
+    let directories = args.paths.iter().chain(unread);
+    send(&Report::Found(FoundStore::without_mark(directories)));
     let gaps = completed?;
     for doubt in &gaps.doubts {
         send(&Report::Doubt(doubt.clone()));

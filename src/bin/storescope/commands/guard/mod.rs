@@ -47,6 +47,7 @@ use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 use storescope_language::keys;
 use storescope_model::facts;
+use undecided::FoundStore;
 
 /// The status of a held startup. It is that of fsck for "errors left uncorrected".
 const EXIT_HELD: u8 = 4;
@@ -58,7 +59,9 @@ enum Report {
     Progress,
     /// An argument is wrong, for this reason.
     WrongArgument(String),
-    /// This token starts the store as it is now, if no decision follows.
+    /// These directories are the store, as far as the child knows yet.
+    Found(FoundStore),
+    /// This token starts the store as it is now, although it is unchecked.
     Token(String),
     /// The store is found. The child will analyse it once it gets an answer.
     Ready,
@@ -112,6 +115,7 @@ struct CheckResult<'a> {
     patience: Patience,
     is_ready: bool,
     wrong_argument: Option<String>,
+    found: Option<FoundStore>,
     unchecked_token: Option<String>,
     start_line: Option<String>,
     condition: Option<String>,
@@ -138,6 +142,7 @@ pub fn run(args: &Args) -> ExitCode {
         patience: Patience::new(args.guard.timeout, Instant::now()),
         is_ready: false,
         wrong_argument: None,
+        found: None,
         unchecked_token: None,
         start_line: None,
         condition: None,
@@ -149,7 +154,7 @@ pub fn run(args: &Args) -> ExitCode {
         doubts: Vec::new(),
         failures: Vec::new(),
     };
-    if let Err(reason) = supervise_checker(args, &mut result) {
+    if let Err(reason) = supervise_checker(args, None, &mut result) {
         result.failures.push(reason);
     }
     if let Some(reason) = &result.wrong_argument {
@@ -172,6 +177,7 @@ impl CheckResult<'_> {
         match report {
             Report::Progress => {}
             Report::WrongArgument(reason) => self.wrong_argument = Some(reason),
+            Report::Found(store) => self.found = Some(store),
             Report::Token(token) => self.unchecked_token = Some(token),
             Report::Ready => self.is_ready = true,
             Report::Start(line) => self.start_line = Some(line),
@@ -197,7 +203,7 @@ impl CheckResult<'_> {
                 (self.start_line, self.accept_line, self.is_writing) = (None, None, false);
                 self.details.clear();
                 self.objections.clear();
-                (self.is_ready, self.unchecked_token) = (false, None);
+                (self.is_ready, self.found) = (false, None);
                 self.patience = Patience::new(self.args.guard.timeout, Instant::now());
             }
             Report::Doubt(reason) if self.doubts.contains(&reason) => {}
@@ -229,10 +235,21 @@ impl CheckResult<'_> {
 
     /// Holds the startup if the child has not decided, unless the operator has accepted that.
     fn hold_if_undecided(&mut self) {
-        let (options, token) = (&self.args.guard, self.unchecked_token.as_ref());
-        let is_accepted = options.starts_undecided
-            || token.is_some_and(|token| options.accepted.tokens.contains(token));
-        if self.start_line.is_none() && self.accept_line.is_none() && !is_accepted {
+        let options = &self.args.guard;
+        if self.start_line.is_some() || self.accept_line.is_some() || options.starts_undecided {
+            return;
+        }
+        if let Some(store) = self.found.take() {
+            self.is_ready = false;
+            self.patience.note_report(Instant::now());
+            if let Err(reason) = supervise_checker(self.args, Some(&store), self)
+                && !self.failures.contains(&reason)
+            {
+                self.failures.push(reason);
+            }
+        }
+        let token = self.unchecked_token.as_ref();
+        if !token.is_some_and(|token| options.accepted.tokens.contains(token)) {
             let reasons = std::mem::take(&mut self.failures);
             let hold = undecided::hold(self.args.language, &reasons, token.map(String::as_str));
             self.add(Report::Hold(hold));
@@ -298,14 +315,18 @@ impl CheckResult<'_> {
 }
 
 /// Collects the child's reports until it exits or the time is up. The error says why the check did
-/// not run to its end.
-fn supervise_checker(args: &Args, result: &mut CheckResult<'_>) -> Result<(), String> {
+/// not run to its end. With an `unchecked` store, the child only reports its token.
+fn supervise_checker(
+    args: &Args,
+    unchecked: Option<&FoundStore>,
+    result: &mut CheckResult<'_>,
+) -> Result<(), String> {
     let language = args.language;
     let failed = |error: io::Error| {
         language.plain(keys::GUARD_NO_PROCESS, &facts! { why = error.to_string() })
     };
     exit_on_termination_signal().map_err(failed)?;
-    let (mut child, reports) = spawn_checker(&args.guard).map_err(failed)?;
+    let (mut child, reports) = spawn_checker(&args.guard, unchecked).map_err(failed)?;
     loop {
         let report = match reports.recv_timeout(result.time_left()) {
             Ok(report) => report,
@@ -368,8 +389,13 @@ fn exit_on_termination_signal() -> io::Result<()> {
 }
 
 /// Starts this program again as the checker. Its standard input closes when this process ends.
-fn spawn_checker(options: &GuardOptions) -> io::Result<(Child, Receiver<Report>)> {
-    let mut child = Command::new(std::env::current_exe()?)
+fn spawn_checker(
+    options: &GuardOptions,
+    unchecked: Option<&FoundStore>,
+) -> io::Result<(Child, Receiver<Report>)> {
+    let mut command = Command::new(std::env::current_exe()?);
+    FoundStore::pass(unchecked, &mut command)?;
+    let mut child = command
         .args(&options.checker_arguments)
         .args([format!("--{}", flags::READER), "--".to_owned()])
         .args(&options.command)
