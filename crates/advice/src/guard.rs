@@ -323,6 +323,11 @@ impl GuardVerdict {
             })
     }
 
+    /// Yields those of the [`Self::doubts`] that leave the startup unchecked.
+    pub fn unfinished_checks(&self) -> impl Iterator<Item = &Finding> {
+        (self.doubts.iter()).filter(|finding| finding.is(FindingRole::GaveUp))
+    }
+
     /// Yields the findings that the broker will hang or cannot write. No accepted loss covers them.
     pub fn outages(&self) -> impl Iterator<Item = &Finding> {
         let findings = self

@@ -4,6 +4,7 @@ use super::*;
 use crate::support::aged::{aged, index};
 use crate::support::incidents::{LOG, json, overwrite, site};
 use crate::support::scratch::{run, stdout};
+use crate::support::texts::shows;
 use rayon::prelude::*;
 use std::fs;
 
@@ -151,14 +152,19 @@ fn a_follower_is_held_before_it_deletes_an_old_segment() {
 
 /// `k-age-unchecked`: the time index is zeroed, and so is the only batch that could correct it.
 #[test]
-fn a_check_that_gives_up_warns_and_calls_nothing_intact() {
+fn a_check_that_gives_up_holds_the_startup_as_unchecked() {
     let store = site("kafka-follower-time-index");
     let segment = store.store.join("orders-0/00000000000000000000");
     let length = segment.with_extension("log").metadata().unwrap().len();
     let zeros = vec![0; length as usize];
     overwrite(&segment.with_extension("log"), 0, &zeros);
-    let log = assert_warns(&store, "--check-replicas true");
+    let store = store.with("--check-replicas true");
+    let log = assert_held(&store, "--max-loss 1000000");
+    assert!(shows(&log, "guard.held-unchecked"), "{log}");
     assert!(log.contains("could not all be compared"), "{log}");
+    for flags in [&format!("--accept {}", token_in(&log)), "--undecided start"] {
+        assert_eq!(guard(&store, flags).0, STARTED, "{flags}");
+    }
 }
 
 /// Readers got stuck without the first, and 173 finished jobs returned without the second.
@@ -175,11 +181,36 @@ fn the_records_of_any_internal_topic_are_held_whatever_the_limit() {
     }
 }
 
-/// The real broker deleted 1,020 of 1,214 unread messages within 75 seconds.
+/// The real broker deleted ten files, with 1,020 of 1,214 unread messages, within 75 seconds. One
+/// check deletes no more, and the forecast includes the eleventh.
 #[test]
-fn a_full_disk_that_forces_deletion_is_a_warning() {
-    let log = assert_warns(&site("rocketmq-full-disk-unread"), "--disk-usage 100");
+fn a_full_disk_that_forces_the_deletion_of_unread_messages_is_held() {
+    let store = site("rocketmq-full-disk-unread");
+    assert_starts(&store, "");
+    let store = store.with("--disk-usage 100");
+    let log = assert_held(&store, "--max-loss 1121");
+    assert!(log.contains("destroy 1 122 intact messages"), "{log}");
     assert!(log.contains("100% full"), "{log}");
+    assert_accepted(&store, "--max-loss 1122");
+    assert_accepted(&store, &format!("--accept {}", token_in(&log)));
+    assert_warns(&store, "--set brokerRole=SLAVE --check-replicas true");
+}
+
+#[test]
+fn a_full_disk_holds_only_for_the_slowest_group_of_each_queue() {
+    let store = site("rocketmq-full-disk-unread").with("--disk-usage 100");
+    let commit = |first_queue: u64| {
+        let [fast, slow] = [300, first_queue].map(|it| format!("{{0:{it},1:300,2:300,3:300}}"));
+        let table =
+            format!(r#"{{"offsetTable":{{"Orders@audit":{fast},"Orders@billing":{slow}}}}}"#);
+        fs::write(store.store.join("config/consumerOffset.json"), table).unwrap();
+    };
+    commit(300);
+    assert!(assert_warns(&store, "").contains("100% full"));
+    // The deleted files have the first 281 messages of this queue.
+    commit(271);
+    let log = assert_held(&store, "");
+    assert!(log.contains("destroy 10 intact messages"), "{log}");
 }
 
 /// The wheel points past the end of the timer log, but no timed message is known to be lost.

@@ -7,7 +7,7 @@ use super::{
 };
 use crate::analysis::losses::QueueDefects;
 use crate::analysis::losses::normalized_input;
-use crate::analysis::retention::forecast_retention_after_startup;
+use crate::analysis::retention::{forecast_retention_after_startup, offsets_deleted_for_space};
 use crate::contents::inspect::settings_of;
 use crate::contents::running::{BrokerStateAfterStartup, RunningBroker};
 use crate::format::layout::{self, QueueKey};
@@ -26,7 +26,7 @@ use crate::startup::PROCESS_OFFSET;
 use crate::startup::metadata::config;
 use crate::{consumer_offsets, delay_offsets, early_delivery, ids, repairs};
 use std::collections::BTreeSet;
-use storescope_bytes::decode::num::pos_of;
+use storescope_bytes::decode::num::{long_of, pos_of};
 use storescope_bytes::store::{ReadError, StorePath};
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::broker::advisor::{SimulatedStartup, StartupImpact};
@@ -302,7 +302,9 @@ impl<'s> ImpactAnalysis<'s> {
                 .filter(|_| self.retention.log_files_deleted() > 0)
                 .map(|hours| (RETENTION_SETTING.to_owned(), hours))
                 .collect(),
-            deletions: findings.iter().filter_map(unread_expiry).collect(),
+            deletions: (findings.iter().filter_map(unread_expiry))
+                .chain(self.forced_deletion(&findings)?)
+                .collect(),
             findings,
             resolved,
             needs_finishing: past_end.is_some()
@@ -324,6 +326,29 @@ impl<'s> ImpactAnalysis<'s> {
                 .collect(),
             ..StartupImpact::default()
         })
+    }
+
+    /// Returns the unread messages that a full disk makes the broker delete before they expire.
+    fn forced_deletion(&self, findings: &[Finding]) -> Result<Option<Deletion>, ReadError> {
+        let cause = contradiction(findings, &[ids::CLEAN_UP_FORCED, ids::CLEAN_UP_DISK]);
+        let running = RunningBroker::new(self.startup.started, &self.release);
+        // A slave deletes only its own copy, and its consumers read from the master.
+        let Some((cause, running)) = cause.zip(running).filter(|_| !self.is_slave) else {
+            return Ok(None);
+        };
+        let Some(offsets) = offsets_deleted_for_space(&self.retention, &running) else {
+            return Ok(None);
+        };
+        let unread = consumer_offsets::count_unread(&running, &self.offsets, &offsets)?;
+        Ok((unread > 0).then(|| Deletion {
+            cause: cause.clone(),
+            log: StorePath::new(""),
+            identity: [offsets.end, long_of(unread)],
+            destroyed: Destruction {
+                user_messages: unread,
+                ..Destruction::default()
+            },
+        }))
     }
 
     /// Says where consumers stop, if neither one of the `others` nor a lost message says why.

@@ -169,6 +169,21 @@ pub(crate) fn forecast_retention_after_startup(
     }
 }
 
+/// Returns the log offsets of the unexpired files that `forecast` deletes to free the disk.
+pub(crate) fn offsets_deleted_for_space(
+    forecast: &RetentionForecast,
+    running: &RunningBroker<'_>,
+) -> Option<Range<i64>> {
+    let files = &running.memory.log.files;
+    let mut deleted = files.iter().zip(files.iter().skip(1)).filter(|(file, _)| {
+        let deletion = forecast.files.get(&running.disk.path(file.file));
+        deletion.is_some_and(|deletion| deletion.because == DeletionReason::Disk)
+    });
+    let first = deleted.next()?;
+    let (_, kept) = deleted.next_back().unwrap_or(first);
+    Some(first.0.from..kept.from)
+}
+
 /// Lists the files that retention deletes, with findings. `original` is the input store, and
 /// `running` the broker after its startup.
 fn simulate_retention(

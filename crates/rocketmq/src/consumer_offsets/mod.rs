@@ -50,6 +50,7 @@ pub(crate) use duplicates::count_redelivered;
 pub use duplicates::delivered_twice;
 pub(crate) use past_end::{find_unread_messages, unread_messages_note};
 use retention::UnreadMessageRetention;
+pub(crate) use retention::count_unread;
 pub(crate) use routes::may_lack_routes;
 use std::collections::BTreeSet;
 use storescope_bytes::store::{ReadError, Store, StorePath};

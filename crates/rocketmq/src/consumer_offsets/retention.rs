@@ -4,11 +4,12 @@
 use super::{UNKNOWN_TIME, resume};
 use crate::analysis::retention::LogFileAges;
 use crate::contents::running::RunningBroker;
-use crate::format::layout;
+use crate::format::{layout, topics};
 use crate::ids;
 use crate::options::Settings;
 use std::collections::BTreeMap;
-use storescope_bytes::decode::num::u64_of;
+use std::ops::Range;
+use storescope_bytes::decode::num::{pos_of, u64_of};
 use storescope_bytes::store::{ReadError, Store};
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::contents::consumer_offsets::{
@@ -61,6 +62,53 @@ fn count_lost_to_outage(groups: &[UnreadMessages<'_>]) -> u64 {
         *most = (*count).max(*most);
     }
     by_queue.into_values().fold(0, u64::saturating_add)
+}
+
+/// Counts the user messages at `log_offsets` that some group has not read. Nothing shows that a
+/// queue without a committed offset was read at all.
+pub(crate) fn count_unread(
+    running: &RunningBroker<'_>,
+    offsets: &ConsumerOffsets,
+    log_offsets: &Range<i64>,
+) -> Result<u64, ReadError> {
+    let mut slowest = BTreeMap::new();
+    for row in &offsets.groups {
+        let next = row.next.offset.unwrap_or(0);
+        let lowest = slowest
+            .entry((row.topic.as_str(), row.queue_id))
+            .or_insert(next);
+        *lowest = next.min(*lowest);
+    }
+    let mut unread = 0u64;
+    for queue in &offsets.topics {
+        let (topic, id) = (queue.topic.as_str(), queue.queue_id);
+        let from = queue
+            .min_offset
+            .max(slowest.get(&(topic, id)).copied().unwrap_or(0));
+        // A light queue only lists messages of other queues.
+        if topics::is_internal(topic) || topics::is_light_queue(topic) || from >= queue.max_offset {
+            continue;
+        }
+        let first_at = |log_offset| {
+            first_message_at(running, (topic, id), (from, queue.max_offset), log_offset)
+        };
+        let count = first_at(log_offsets.end)?.saturating_sub(first_at(log_offsets.start)?);
+        unread = unread.saturating_add(pos_of(count));
+    }
+    Ok(unread)
+}
+
+/// Returns the first queue offset in `range` whose message is at or after `log_offset`.
+fn first_message_at(
+    running: &RunningBroker<'_>,
+    (topic, id): (&str, i32),
+    range: (i64, i64),
+    log_offset: i64,
+) -> Result<i64, ReadError> {
+    running.first_offset_where(range, |number| {
+        let unit = running.unit(topic, id, number)?;
+        Ok(unit.is_some_and(|unit| unit.offset >= log_offset))
+    })
 }
 
 impl<'r> UnreadMessageRetention<'r> {
@@ -122,11 +170,7 @@ impl<'r> UnreadMessageRetention<'r> {
             return Ok(None);
         };
         let (running, topic, id) = (self.running, row.topic.as_str(), row.queue_id);
-        let is_later = |number| {
-            let unit = running.unit(topic, id, number)?;
-            Ok(unit.is_some_and(|unit| unit.offset >= log_end))
-        };
-        let until = running.first_offset_where((from, to), is_later)?;
+        let until = first_message_at(running, (topic, id), (from, to), log_end)?;
         resume::message_span(running, topic, id, from, until)
     }
 

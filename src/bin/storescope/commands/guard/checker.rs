@@ -197,6 +197,7 @@ fn decide(
         // A file that was not read may hide a truncation.
         failed_reads::require_none(analysis.store(), args.language)?;
         require_no_blind_spot(gaps)?;
+        wording.require_all_checks()?;
         if quick.has_crashed().map_err(text_of)? {
             open_files::require_enough(&analysis, outcome, args.language)?;
         }

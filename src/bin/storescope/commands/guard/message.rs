@@ -97,6 +97,15 @@ impl Wording<'_> {
         doubts
     }
 
+    /// Fails with the reasons if a check for destroyed data was given up.
+    pub fn require_all_checks(&self) -> Result<(), String> {
+        let findings = self.verdict.unfinished_checks();
+        let reasons = findings.map(|finding| self.args.language.finding(finding).to_string());
+        reasons
+            .reduce(|all, reason| format!("{all} {reason}"))
+            .map_or(Ok(()), Err)
+    }
+
     /// Returns the one line before the broker starts. It calls the startup harmless only if there
     /// is no warning. `expires` is true if retention will delete files.
     pub fn start(&self, decision: GuardDecision, has_warnings: bool, expires: bool) -> String {
