@@ -1,7 +1,7 @@
 //! Tests the command line on Kafka log directories: its output, its exit statuses, and that it
 //! modifies nothing.
 
-use super::losses::{huge_record_after_damage, too_large_to_open};
+use crate::support::huge_batches::{huge_record_after_damage, too_large_to_open};
 use crate::support::compare;
 use crate::support::kafka::{Case, KafkaCase, case};
 use serde_json::Value;

@@ -1,6 +1,7 @@
 //! The records that storescope lists as lost are those that a real consumer does not receive from
 //! the real Kafka broker.
 
+use crate::support::huge_batches::{batch, huge_record_after_damage, too_large_to_open};
 use crate::support::kafka::{Case, KafkaCase, RELEASES, case, of_release};
 use crate::support::{self, assert_none, parallel_map};
 use serde_json::Value;
@@ -99,27 +100,7 @@ fn records_in_a_batch_too_large_to_decompress_are_not_counted() {
     assert!(counted.is_err(), "{counted:?}");
 }
 
-/// Returns a zstd frame that begins a record of 136 MiB.
-pub fn huge_record() -> Vec<u8> {
-    const FRAME_HEADER: [u8; 6] = [0x28, 0xb5, 0x2f, 0xfd, 0, 0x38];
-    const ZEROS_OF_128_KIB: [u8; 4] = [2, 0, 0x10, 0];
-    const RAW_BLOCK_WITH_LENGTH: [u8; 8] = [0x28, 0, 0, 0x80, 0x80, 0x80, 0x88, 1];
-    [
-        &FRAME_HEADER[..],
-        &RAW_BLOCK_WITH_LENGTH,
-        &ZEROS_OF_128_KIB.repeat(1100),
-    ]
-    .concat()
-}
 
-/// Returns a segment in which a batch with the [`huge_record`] follows a damaged one.
-pub fn huge_record_after_damage() -> Vec<u8> {
-    let mut damaged = batch(0, 1, &[12, 0, 0, 0, 1, 0, 0]);
-    damaged[17] ^= 1;
-    let mut large = batch(4, 1, &huge_record());
-    large[7] = 1;
-    [damaged, large].concat()
-}
 
 /// Kafka has no limit on a batch's expansion, so a truncation destroys an intact record.
 #[test]
@@ -131,16 +112,6 @@ fn a_truncated_batch_that_is_too_large_to_decompress_is_intact() {
     assert_eq!((last.slot.offset(), last.readable), (1, true));
 }
 
-/// Returns a few kilobytes that decompress beyond storescope's limit. A consumer may get millions
-/// of records from them, or none.
-pub fn too_large_to_open() -> Vec<u8> {
-    const RECORDS: i32 = 2_000_000;
-    // No key, no value, no headers.
-    let records = [12, 0, 0, 0, 1, 0, 0].repeat(RECORDS as usize);
-    let fastest = ruzstd::encoding::CompressionLevel::Fastest;
-    let packed = ruzstd::encoding::compress_to_vec(records.as_slice(), fastest);
-    batch(4, RECORDS, &packed)
-}
 
 /// The batch has 61 bytes and claims billions of records. It is tried with a valid and an invalid
 /// checksum.
@@ -195,20 +166,6 @@ fn store_of(log: Rc<dyn ReadAt>) -> Store {
     store
 }
 
-/// Builds a batch whose header claims `records` records.
-fn batch(codec: i16, records: i32, packed: &[u8]) -> Vec<u8> {
-    let mut body = [codec.to_be_bytes().as_slice(), &(records - 1).to_be_bytes()].concat();
-    body.extend([0; 16]);
-    body.extend([0xff; 14]);
-    body.extend(records.to_be_bytes());
-    body.extend(packed);
-    let length = u32::try_from(body.len() + 9).unwrap();
-    let mut batch = [0u64.to_be_bytes().as_slice(), &length.to_be_bytes()].concat();
-    batch.extend([0, 0, 0, 0, 2]);
-    batch.extend(crc32c::crc32c(&body).to_be_bytes());
-    batch.extend(body);
-    batch
-}
 
 #[test]
 fn legacy_wrappers_that_expand_very_much_exhaust_the_budget() {
