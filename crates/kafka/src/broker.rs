@@ -205,7 +205,7 @@ impl broker::StoreDetector for Kafka {
     }
 
     fn known_log_lines(&self) -> Option<storescope_model::server_log::LogCatalog> {
-        Some(known_lines::catalog())
+        known_lines::catalog()
     }
 
     fn recovery_progress_log_lines(&self) -> Option<&'static RecoveryLogMarkers> {

@@ -15,10 +15,6 @@ use storescope_bytes::decode::properties::has_malformed_unicode_escape;
 use storescope_bytes::store::host::HostDirectory;
 use storescope_bytes::store::{ReadError, StorePath};
 
-/// The id of the finding that the broker's operating system user lacks a file permission that
-/// startup needs.
-pub const MIXED_OWNERS: &str = ids::OWNERS_MIXED;
-
 /// How serious a finding is. The most serious sorts first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]

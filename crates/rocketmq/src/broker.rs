@@ -196,7 +196,7 @@ impl broker::StoreDetector for RocketMq {
     }
 
     fn known_log_lines(&self) -> Option<storescope_model::server_log::LogCatalog> {
-        Some(known_lines::catalog())
+        known_lines::catalog()
     }
 
     fn recovery_progress_log_lines(&self) -> Option<&'static RecoveryLogMarkers> {

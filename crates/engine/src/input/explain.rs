@@ -240,7 +240,46 @@ fn quotes_logs(path: &StorePath) -> bool {
 mod tests {
     use crate::input::SUPPORTED;
     use storescope_language::Language;
+    use storescope_model::ids;
+    use storescope_model::ids::samples::STORIES;
     use storescope_model::server_log::catalog::Impact::{Degrades, Fails, Harms, Symptom, Waits};
+    use storescope_model::server_log::catalog::{OTHER, UNKNOWN};
+
+    fn has_text(key: &str) -> bool {
+        Language::English.find(key).is_some()
+    }
+
+    #[test]
+    fn every_id_in_the_tables_of_known_lines_exists() {
+        for broker in SUPPORTED.0 {
+            let lines = broker.known_log_lines().unwrap().lines;
+            let mut earlier_ids = Vec::new();
+            for line in lines.iter() {
+                earlier_ids.extend(line.after.iter().chain(&line.seen));
+                earlier_ids.extend(line.blames.iter().map(|blame| &blame.id));
+            }
+            for id in &earlier_ids {
+                assert!(lines.iter().any(|line| line.id == **id), "{id}");
+            }
+            for line in lines.iter() {
+                let id = &line.id;
+                // RocketMQ has no finding for the file locks of Windows.
+                let exists = [OTHER, UNKNOWN, "windows"].contains(&id.as_str())
+                    || ids::find(id).is_some()
+                    || has_text(&format!("rule.{id}.when"))
+                    || has_text(&format!("explain.{id}"))
+                    || earlier_ids.contains(&id);
+                assert!(exists, "{id}");
+                if let Some(sample) = &line.sample {
+                    let is_lesson = sample.starts_with(|first: char| first.is_ascii_digit());
+                    assert!(
+                        is_lesson || STORIES.iter().any(|(name, _)| name == sample),
+                        "{sample}"
+                    );
+                }
+            }
+        }
+    }
 
     #[test]
     fn every_known_line_has_its_texts_and_every_problem_a_headline_and_a_cure() {
@@ -248,7 +287,11 @@ mod tests {
             let catalog = broker.known_log_lines().unwrap();
             for line in catalog.lines.iter() {
                 for key in line.texts.iter().chain(&line.cure) {
-                    assert!(Language::English.find(key).is_some(), "{key}");
+                    assert!(has_text(key), "{key}");
+                }
+                let blamed = line.blames.iter().map(|blame| &blame.text);
+                for name in blamed.chain(&line.text_with_host_error) {
+                    assert!(has_text(&format!("explain.{name}")), "{name}");
                 }
                 if [Degrades, Fails, Harms, Symptom, Waits].contains(&line.impact) {
                     assert!(line.cure.is_some(), "{}", line.id);

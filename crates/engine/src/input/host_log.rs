@@ -7,7 +7,7 @@ use storescope_bytes::store::host::ListedHost;
 use storescope_model::broker::{BrokerModel, RecoveryOptions};
 use storescope_model::facts;
 use storescope_model::server_log::explain::ExplainedLine;
-use storescope_model::server_log::launch::SETTINGS_MISSING;
+use storescope_model::server_log::known_lines::SETTINGS_MISSING;
 use storescope_model::{Fact, Finding, Severity, ids};
 
 /// A broker that has used its store this long after a log's last line wrote to another log.

@@ -1,41 +1,47 @@
 //! Gives the lines of `server.log`, and the errors of Kafka's clients, a meaning and a cure.
 //!
-//! The wording of a line that the simulation prints comes from its own table.
-//!
-//! | module | lines |
-//! |---|---|
-//! | `startup` | Settings, identities, checkpoints and the recovery of partitions |
-//! | `running` | The metadata log, replication, compaction and corrupt batches |
-//! | `wrappers` | Lines that say what failed, but not why |
-//! | `protocol` | The errors of requests, clients and other nodes |
-//! | `unrelated` | Harmless lines, and the names that show the broker |
+//! The lines are in the TOML tables beside this file, whose format [`known_lines`] describes. The
+//! wording of a line that the simulation prints comes from its own table.
 
-mod protocol;
-mod running;
-mod startup;
-mod unrelated;
-mod wrappers;
+mod conditions;
 
 use super::ids;
 use super::startup::server_log;
-use storescope_model::Fact;
+use std::sync::LazyLock;
 use storescope_model::server_log::RecoveryLogMarkers;
-use storescope_model::server_log::catalog::Impact::{Launch, Ready, Recovered, Routine, Underway};
-use storescope_model::server_log::catalog::{KnownLine, KnownLines, LogCatalog};
-use storescope_model::server_log::host::{self, HostIds};
-use storescope_model::server_log::launch;
+use storescope_model::server_log::catalog::LogCatalog;
+use storescope_model::server_log::known_lines::{self, ParsedTables, Tables};
 
 /// The ids of two failures whose cause can be checked in the files.
 pub(super) const LINE_DIRECTORY_COPIED: &str = "k-directory-copied";
 pub(super) const LINE_OTHER_MODE: &str = "k-zookeeper-directory";
 
-const METADATA_FILES: &[&str] = &["__cluster_metadata-0", "meta.properties"];
-const CHECKPOINTS: &[&str] = &[
-    "recovery-point-offset-checkpoint",
-    "replication-offset-checkpoint",
-    "log-start-offset-checkpoint",
-    "meta.properties",
-];
+/// The first cause that matches a log entry explains it.
+const TABLES: Tables = Tables {
+    files: &[
+        include_str!("lists.toml"),
+        include_str!("before_host.toml"),
+        known_lines::LAUNCH,
+        known_lines::HOST,
+        include_str!("startup.toml"),
+        include_str!("running.toml"),
+        known_lines::PROCESS,
+        include_str!("symptoms.toml"),
+        known_lines::NETWORK_CAUSES,
+        include_str!("unrelated.toml"),
+        include_str!("protocol.toml"),
+        known_lines::NETWORK,
+        include_str!("wrappers.toml"),
+        include_str!("progress.toml"),
+    ],
+    own_ids: &[("disk-full", ids::K_NO_SPACE)],
+    simulated,
+    code_wordings,
+    conditions: conditions::CONDITIONS,
+    data_changes: conditions::DATA_CHANGES,
+};
+
+static PARSED: LazyLock<Result<ParsedTables, String>> = LazyLock::new(|| TABLES.parse());
 
 /// The lines with which `LogManager#loadLogs` reports its progress.
 pub(super) static RECOVERY_MARKERS: RecoveryLogMarkers = RecoveryLogMarkers {
@@ -56,32 +62,9 @@ pub(super) static RECOVERY_MARKERS: RecoveryLogMarkers = RecoveryLogMarkers {
 };
 
 /// Returns the catalog that recognises a Kafka log and explains its lines.
-pub(super) fn catalog() -> LogCatalog {
-    let host_ids = HostIds {
-        no_space: ids::K_NO_SPACE,
-        windows: ids::K_WINDOWS,
-        port_in_use: "port-in-use",
-    };
-    // The first cause that matches a log entry explains it.
-    let groups = [
-        unrelated::handled_errors(),
-        startup::apparent_host_errors(),
-        launch::specific_errors(),
-        host::host_lines(&host_ids),
-        startup::lines(),
-        running::lines(),
-        launch::general_lines(),
-        wrappers::symptoms(),
-        host::network_causes(),
-        unrelated::lines(),
-        unrelated::names(),
-        protocol::lines(),
-        host::network_lines(),
-        wrappers::lines(),
-        progress_lines(),
-        partition_count_lines(),
-    ];
-    LogCatalog {
+pub(super) fn catalog() -> Option<LogCatalog> {
+    let parsed = PARSED.as_ref().ok()?;
+    Some(LogCatalog {
         main_method: "kafka.Kafka.main",
         recovery: &RECOVERY_MARKERS,
         serving: &[
@@ -114,49 +97,26 @@ pub(super) fn catalog() -> LogCatalog {
             "log-start-offset-checkpoint",
             "server.properties",
         ],
-        lines: KnownLines::new(groups),
-        terms: KnownLines::of_names(unrelated::TERMS),
+        lines: &parsed.lines,
+        terms: &parsed.terms,
         log_files: "server.log, controller.log",
+    })
+}
+
+/// A name is that of a line, or the id of the rule with which the broker logs it.
+fn simulated(name: &str) -> Vec<&'static str> {
+    match name {
+        "simulated" => server_log::all_templates(),
+        "INDEX_MISSING" => server_log::INDEX_MISSING.templates().collect(),
+        "UNFLUSHED" => server_log::UNFLUSHED.templates().collect(),
+        rule => server_log::templates_of_rule(rule),
     }
 }
 
-/// Returns the lines that show how far a startup got.
-fn progress_lines() -> Vec<KnownLine> {
-    vec![
-        Launch
-            .line()
-            .matching(&["Registered signal handlers for TERM"]),
-        Recovered.line().matching(&["Loaded # logs in"]),
-        Underway
-            .line()
-            .matching(&["Starting log cleanup with a period"]),
-        Ready.line().matching(&[
-            "Kafka Server started",
-            "[KafkaServer id=#] started",
-            "[Kafka Server #], started",
-        ]),
-        Routine.line().matching(&["KafkaConfig values:"]),
-        Routine.line().matching(&server_log::all_templates()),
-    ]
-}
-
-/// Returns the lines that show how many partitions the node has. A node whose partitions were all
-/// deleted or reassigned has a reason to be empty.
-fn partition_count_lines() -> Vec<KnownLine> {
-    let line = |wording| Routine.line().matching(&[wording]);
-    vec![
-        launch::empty_restart()
-            .needs(&["server.properties"])
-            .matching(&["Loaded 0 logs in"]),
-        line("Loaded {count} logs in").changes_data(|before, facts| {
-            facts
-                .get("count")
-                .and_then(Fact::as_number)
-                .unwrap_or(before)
-        }),
-        line("Created log for partition").changes_data(|before, _| before.saturating_add(1)),
-        line("Deleted log for partition").changes_data(|before, _| before.saturating_sub(1).max(0)),
-    ]
+/// Clients write `NOT_COORDINATOR` also as `NotCoordinatorError` or `Not coordinator`, which match
+/// the name without its underscores.
+fn code_wordings(name: &str) -> Vec<String> {
+    vec![name.to_owned(), name.replace('_', "")]
 }
 
 /// Only a file's name shows its depth, because a log directory can be named like a partition.
@@ -175,4 +135,14 @@ fn path_in_store(path: &str) -> Option<&str> {
             ".kafka_",
         ]);
     is_top_level.then_some(name)
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn the_tables_are_valid() {
+        if let Err(mistake) = &*super::PARSED {
+            panic!("{mistake}");
+        }
+    }
 }

@@ -287,9 +287,9 @@ pub(crate) static LOADING_FAILED: ServerLogLineTemplates = rows! {
     Error R4_4_0 "There was an error in one of the threads during logs loading";
 };
 
-/// Returns the templates of the lines that the broker logs when `rule` applies, in all releases.
-pub(crate) fn templates_of_rule(rule: &Rule) -> Vec<&'static str> {
-    let events = LINES_BY_RULE.iter().filter(|(of, _)| of.id == rule.id);
+/// Returns the templates of the lines that the broker logs when a rule applies, in all releases.
+pub(crate) fn templates_of_rule(id: &str) -> Vec<&'static str> {
+    let events = LINES_BY_RULE.iter().filter(|(of, _)| of.id == id);
     events.flat_map(|(_, event)| event.templates()).collect()
 }
 

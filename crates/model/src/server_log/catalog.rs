@@ -1,9 +1,10 @@
 //! The table in which a broker gives the lines of its log a meaning and a cure.
 
+use super::RecoveryLogMarkers;
 use super::search::{Fragment, SearchText};
-use super::{LogEvent, RecoveryLogMarkers};
-use crate::{Fact, Facts, Rule};
+use crate::{Fact, Facts};
 use aho_corasick::AhoCorasick;
+use serde::Deserialize;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
@@ -29,13 +30,14 @@ pub struct LogCatalog {
     pub essentials: &'static [&'static str],
     /// The broker's own log files.
     pub log_files: &'static str,
-    pub lines: KnownLines,
+    pub lines: &'static KnownLines,
     /// The words that suggest this broker. They never explain a line.
-    pub terms: KnownLines,
+    pub terms: &'static KnownLines,
 }
 
 /// What a line means for the operator.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
 pub enum Impact {
     /// The broker exits or takes a directory offline. A later startup resolves this.
     Fails,
@@ -86,56 +88,55 @@ pub struct LineContext<'c> {
 }
 
 impl LineContext<'_> {
-    /// Returns false if the exception shows that a read failed whatever the file contains.
-    pub fn may_be_damage(&self) -> bool {
-        const OTHER_REASONS: &[&str] = &[
-            "NoSuchFileException",
-            "FileNotFoundException",
-            "ClosedChannelException",
-            "Interrupt",
-            "NoClassDefFoundError",
-            "ClassNotFoundException",
-            "NoSuchMethodError",
-        ];
-        let exception = self.root_exception.unwrap_or_default();
-        !OTHER_REASONS
-            .iter()
-            .any(|reason| exception.contains(reason))
-    }
-
     pub fn number(&self, name: &str) -> Option<i64> {
         self.facts.get(name).and_then(Fact::as_number)
     }
 }
 
+/// Returns true if a matching line has the meaning that its table gives it.
+pub type Condition = fn(&LineContext<'_>) -> bool;
+/// Returns the amount of data in the store after a line, given the amount before it. The broker
+/// chooses the unit.
+pub type DataChange = fn(i64, &Facts) -> i64;
+
+/// If the previous event is a harmless one with this id, it gets this text and is harmful.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Blame {
+    pub id: String,
+    pub text: String,
+}
+
 /// One kind of log line, in all its wordings.
 pub struct KnownLine {
-    pub id: &'static str,
+    pub id: String,
     pub impact: Impact,
     /// The keys of the texts that explain the line. The bold part of the first one names the cause.
     pub texts: Vec<String>,
     /// The key of the text that says what to do.
     pub cure: Option<String>,
     /// The files to bring, besides the one that the line names.
-    pub needs: &'static [&'static str],
+    pub needs: Vec<String>,
     /// The sample or lesson that shows the same thing.
-    pub sample: Option<&'static str>,
-    /// If the previous event is a harmless one with this id, it gets this text and is harmful.
-    pub blames: Option<(&'static str, &'static str)>,
+    pub sample: Option<String>,
+    pub blames: Option<Blame>,
     /// The text that replaces the others if the same startup also has an error of the host.
-    pub text_with_host_error: Option<&'static str>,
-    pub condition: fn(&LineContext<'_>) -> bool,
-    /// Returns the amount of data in the store after this line, given the amount before it.
-    pub data_after: Option<fn(i64, &Facts) -> i64>,
+    pub text_with_host_error: Option<String>,
+    pub condition: Option<Condition>,
+    /// The id that [`LineContext::previous`] must be.
+    pub after: Option<String>,
+    /// The id that [`LineContext::seen`] must contain.
+    pub seen: Option<String>,
+    pub data_after: Option<DataChange>,
     pub is_host_error: bool,
     /// True if healthy brokers log the line too, so that any other line is more relevant.
     pub is_note: bool,
     /// True if the line comes from a rule of the simulation.
-    is_rule: bool,
+    pub is_rule: bool,
     /// Whether only this broker logs these words. If it is not set, their length decides.
-    is_distinctive: Option<bool>,
+    pub is_distinctive: Option<bool>,
     /// An entry matches if it contains all fragments of one wording.
-    wordings: Vec<Vec<Fragment>>,
+    pub(super) wordings: Vec<Vec<Fragment>>,
 }
 
 /// The id of a warning or an error whose cause is not known.
@@ -154,77 +155,15 @@ impl Impact {
         use Impact::{Context, Degrades, Fails, Harmless, Harms, Symptom, Waits};
         [Fails, Harms, Degrades, Waits, Harmless, Symptom, Context].contains(&self)
     }
-
-    /// Creates a line with this impact, the text `explain.<name>` and the id `name`.
-    pub fn text(self, name: &'static str) -> KnownLine {
-        self.line().id(name).add_text(name)
-    }
-
-    /// Creates a line with this impact and no text.
-    pub fn line(self) -> KnownLine {
-        KnownLine {
-            id: OTHER,
-            impact: self,
-            texts: Vec::new(),
-            cure: None,
-            needs: &[],
-            sample: None,
-            blames: None,
-            text_with_host_error: None,
-            condition: |_| true,
-            data_after: None,
-            is_host_error: false,
-            is_note: false,
-            is_rule: false,
-            is_distinctive: None,
-            wordings: Vec::new(),
-        }
-    }
 }
 
 impl KnownLine {
-    /// Sets the id, to that of the finding that `recover` gives for the same thing.
-    pub fn id(self, id: &'static str) -> Self {
-        Self { id, ..self }
-    }
-
-    /// Sets the id to that of a rule, and adds the rule's condition and effect to the texts.
-    pub fn rule(mut self, rule: &Rule) -> Self {
-        let texts = ["when", "then"].map(|part| format!("rule.{}.{part}", rule.id));
-        self.texts.extend(texts);
-        self.is_rule = true;
-        self.id(rule.id)
-    }
-
-    /// Adds the text `explain.<name>`.
-    pub fn add_text(self, name: &str) -> Self {
-        self.existing_text(&text_key(name))
-    }
-
-    /// Adds a text by its full key.
-    pub fn existing_text(mut self, key: &str) -> Self {
-        self.texts.push(key.to_owned());
-        self
-    }
-
-    /// Sets the cure to the text `explain.cure.<name>`.
-    pub fn cure(self, name: &str) -> Self {
-        let cure = Some(text_key(&format!("cure.{name}")));
-        Self { cure, ..self }
-    }
-
-    /// Adds wordings. ` && ` separates fragments that may be anywhere in the entry.
-    pub fn matching(mut self, wordings: &[&str]) -> Self {
-        let parse = |wording: &&str| wording.split(" && ").map(Fragment::parse).collect();
-        self.wordings.extend(wordings.iter().map(parse));
-        self
-    }
-
-    /// Adds the names of a protocol's errors. Clients write `NOT_COORDINATOR` also as
-    /// `NotCoordinatorError` or `Not coordinator`, which match the name without its underscores.
-    pub fn codes(self, names: &[&str]) -> Self {
-        let add = |line: Self, name: &&str| line.matching(&[name, &name.replace('_', "")]);
-        names.iter().fold(self, add)
+    /// Returns true if all conditions of the line hold.
+    pub(super) fn applies(&self, context: &LineContext<'_>) -> bool {
+        let (after, seen) = (self.after.as_deref(), self.seen.as_deref());
+        after.is_none_or(|id| context.previous == Some(id))
+            && seen.is_none_or(|id| context.seen.contains(id))
+            && self.condition.is_none_or(|holds| holds(context))
     }
 
     /// Returns true if the line reports an error that has a cure, and is no mere note.
@@ -237,72 +176,9 @@ impl KnownLine {
         self.impact == Impact::Harmless && self.is_error() && !self.is_generic()
     }
 
-    pub fn note(mut self) -> Self {
-        self.is_note = true;
-        self
-    }
-
-    /// Adds the wordings with which the simulation prints this line, in all releases.
-    pub fn simulated<R>(self, event: &LogEvent<R>) -> Self {
-        self.matching(&Vec::from_iter(event.templates()))
-    }
-
-    /// Requires a further fragment in each wording that was added so far.
-    pub fn and(mut self, fragment: &str) -> Self {
-        for wording in &mut self.wordings {
-            wording.push(Fragment::parse(fragment));
-        }
-        self
-    }
-
-    pub fn when(self, condition: fn(&LineContext<'_>) -> bool) -> Self {
-        Self { condition, ..self }
-    }
-
-    /// Says how the line changes the amount of data in the store, in a unit of the broker's choice.
-    pub fn changes_data(mut self, change: fn(i64, &Facts) -> i64) -> Self {
-        self.data_after = Some(change);
-        self
-    }
-
-    /// Says that the line infers damage from a failed read, so that its exception can disprove it.
-    pub fn inferred(self) -> Self {
-        self.when(|line| line.may_be_damage())
-    }
-
-    pub fn needs(self, needs: &'static [&'static str]) -> Self {
-        Self { needs, ..self }
-    }
-
-    pub fn sample(self, id: &'static str) -> Self {
-        let sample = Some(id);
-        Self { sample, ..self }
-    }
-
-    pub fn blames(self, rule: &Rule, text: &'static str) -> Self {
-        let blames = Some((rule.id, text));
-        Self { blames, ..self }
-    }
-
-    pub fn with_host_error(mut self, text: &'static str) -> Self {
-        self.text_with_host_error = Some(text);
-        self
-    }
-
-    /// Says that other programs log the same words, so that they do not identify the broker.
-    pub fn generic(mut self) -> Self {
-        self.is_distinctive = Some(false);
-        self
-    }
-
+    /// Returns true if other programs log the same words, so that they do not identify the broker.
     pub(super) fn is_generic(&self) -> bool {
         self.is_distinctive == Some(false)
-    }
-
-    /// Says that the words identify the broker, although they are short.
-    pub fn distinctive(mut self) -> Self {
-        self.is_distinctive = Some(true);
-        self
     }
 }
 
@@ -328,8 +204,7 @@ pub(super) struct LineMatch<'c> {
 }
 
 impl KnownLines {
-    pub fn new(groups: impl IntoIterator<Item = Vec<KnownLine>>) -> Self {
-        let lines = Vec::from_iter(groups.into_iter().flatten());
+    pub fn new(lines: Vec<KnownLine>) -> Self {
         let (mut wordings, mut keywords) = (Vec::new(), Vec::new());
         for (line_index, line) in lines.iter().enumerate() {
             for (index, wording) in line.wordings.iter().enumerate() {
@@ -346,11 +221,6 @@ impl KnownLines {
             wordings,
             keywords,
         }
-    }
-
-    /// Creates a table of words that have no meaning as a line.
-    pub fn of_names(names: &[&str]) -> Self {
-        Self::new([vec![Impact::Name.line().matching(names)]])
     }
 
     pub(super) fn occurs_in(&self, text: &SearchText<'_>) -> bool {

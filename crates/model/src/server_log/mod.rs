@@ -11,9 +11,8 @@
 //! | `catalog` | Gives a broker's log lines a meaning and a cure. |
 //! | `compare` | Compares a real log with the simulated startup, line by line. |
 //! | [`explain`] | Explains a log without its store. |
-//! | `host` | The errors of the operating system, the JVM and the network. |
-//! | `launch` | The errors of the scripts, the container and the JVM that start a broker. |
 //! | `interrupted` | Finds recoveries that were stopped before they finished. |
+//! | `known_lines` | Reads the tables of a catalog, and has those of the host, the JVM and the network. |
 //! | `layout` | Extracts the message from a line, without its time, level and prefixes. |
 //! | `paste` | Reads a log in any form, and groups its lines into entries. |
 //! | `search` | Finds a template anywhere in an entry. |
@@ -25,9 +24,8 @@
 pub mod catalog;
 mod compare;
 pub mod explain;
-pub mod host;
 mod interrupted;
-pub mod launch;
+pub mod known_lines;
 mod layout;
 mod paste;
 mod search;

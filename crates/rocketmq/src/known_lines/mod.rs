@@ -1,35 +1,49 @@
 //! Gives the lines of `store.log`, `broker.log` and the console, and the errors of RocketMQ's
 //! clients, a meaning and a cure.
 //!
-//! The wording of a line that the simulation prints comes from its own table.
-//!
-//! | module | lines |
-//! |---|---|
-//! | `startup` | Settings, the loading of files, and recovery |
-//! | `running` | Disk limits, refused sends, dispatch and replication |
-//! | `wrappers` | Lines that say what failed, but not why |
-//! | `protocol` | The error codes that nodes and clients exchange |
-//! | `unrelated` | Harmless lines, and those about clients and other nodes |
+//! The lines are in the TOML tables beside this file, whose format [`known_lines`] describes. The
+//! wording of a line that the simulation prints comes from its own table.
 
-mod protocol;
-mod running;
-mod startup;
-mod unrelated;
-mod wrappers;
+mod conditions;
 
 use super::ids;
 use super::startup::common::store_log::lines;
-use storescope_model::Fact;
+use std::sync::LazyLock;
 use storescope_model::server_log::RecoveryLogMarkers;
-use storescope_model::server_log::catalog::Impact::{Launch, Ready, Routine};
-use storescope_model::server_log::catalog::{KnownLine, KnownLines, LogCatalog};
-use storescope_model::server_log::host::{self, HostIds};
-use storescope_model::server_log::launch;
+use storescope_model::server_log::catalog::LogCatalog;
+use storescope_model::server_log::known_lines::{self, ParsedTables, Tables};
 
-/// The id of the lines about a commit log directory that does not exist yet.
-const NO_COMMITLOG_YET: &str = "no-commitlog-yet";
-const CONF_FILES: &[&str] = &["broker.conf"];
-const RECOVERY_FILES: &[&str] = &["commitlog", "consumequeue", "checkpoint", "abort"];
+/// The first cause that matches a log entry explains it.
+const TABLES: Tables = Tables {
+    files: &[
+        include_str!("lists.toml"),
+        include_str!("before_host.toml"),
+        known_lines::LAUNCH,
+        known_lines::HOST,
+        include_str!("startup.toml"),
+        include_str!("running.toml"),
+        known_lines::PROCESS,
+        include_str!("symptoms.toml"),
+        known_lines::NETWORK_CAUSES,
+        include_str!("unrelated.toml"),
+        include_str!("protocol.toml"),
+        known_lines::NETWORK,
+        include_str!("last_resorts.toml"),
+        include_str!("wrappers.toml"),
+        include_str!("progress.toml"),
+    ],
+    own_ids: &[
+        ("disk-full", ids::DISK_WRITE_LIMIT),
+        ("k-windows", "windows"),
+        ("port-in-use", ids::PORT_TWICE),
+    ],
+    simulated,
+    code_wordings,
+    conditions: conditions::CONDITIONS,
+    data_changes: conditions::DATA_CHANGES,
+};
+
+static PARSED: LazyLock<Result<ParsedTables, String>> = LazyLock::new(|| TABLES.parse());
 
 /// The lines with which `DefaultMessageStore#load` reports its progress.
 pub(super) static RECOVERY_MARKERS: RecoveryLogMarkers = RecoveryLogMarkers {
@@ -49,30 +63,9 @@ pub(super) static RECOVERY_MARKERS: RecoveryLogMarkers = RecoveryLogMarkers {
 };
 
 /// Returns the catalog that recognises a RocketMQ log and explains its lines.
-pub(super) fn catalog() -> LogCatalog {
-    let host_ids = HostIds {
-        no_space: ids::DISK_WRITE_LIMIT,
-        windows: "windows",
-        port_in_use: ids::PORT_TWICE,
-    };
-    // The first cause that matches a log entry explains it.
-    let groups = [
-        startup::apparent_host_errors(),
-        launch::specific_errors(),
-        host::host_lines(&host_ids),
-        startup::lines(),
-        running::lines(),
-        launch::general_lines(),
-        wrappers::symptoms(),
-        host::network_causes(),
-        unrelated::lines(),
-        protocol::lines(),
-        host::network_lines(),
-        running::last_resorts(),
-        wrappers::lines(),
-        progress_lines(),
-    ];
-    LogCatalog {
+pub(super) fn catalog() -> Option<LogCatalog> {
+    let parsed = PARSED.as_ref().ok()?;
+    Some(LogCatalog {
         main_method: "BrokerStartup.main",
         recovery: &RECOVERY_MARKERS,
         serving: &[
@@ -92,41 +85,38 @@ pub(super) fn catalog() -> LogCatalog {
             "abort",
             "broker.conf",
         ],
-        lines: KnownLines::new(groups),
-        terms: KnownLines::of_names(unrelated::TERMS),
+        lines: &parsed.lines,
+        terms: &parsed.terms,
         log_files: "~/logs/rocketmqlogs/broker.log, store.log, storeerror.log",
+    })
+}
+
+/// A name in capitals is that of a line in [`lines`].
+fn simulated(name: &str) -> Vec<&'static str> {
+    let all = lines::ALL.iter();
+    match name {
+        "recovery-begins" => RECOVERY_MARKERS.begins.to_vec(),
+        // The short templates, such as `load {path} OK`, would match most lines.
+        "simulated" => all
+            .flat_map(|(_, line)| line.templates())
+            .filter(|template| template.split(' ').count() > 3)
+            .collect(),
+        _ => all
+            .filter(|(known, _)| *known == name)
+            .flat_map(|(_, line)| line.templates())
+            .collect(),
     }
 }
 
-/// Returns the lines that show how far a startup got.
-fn progress_lines() -> Vec<KnownLine> {
-    let simulated = lines::ALL.iter().flat_map(|(_, line)| line.templates());
-    // The short templates, such as `load {path} OK`, would match most lines.
-    let simulated = Vec::from_iter(simulated.filter(|template| template.split(' ').count() > 3));
+/// Returns a response code as the clients for Java, Go, C++, Node.js and gRPC print it.
+fn code_wordings(code: &str) -> Vec<String> {
     vec![
-        Launch.line().matching(&["/config/topics.json OK"]),
-        Ready.line().matching(&[
-            "] boot success. serializeType",
-            "] boot success",
-            "/abort create OK",
-            "/abort already exists",
-        ]),
-        // A store that fails to load reports the offset 0, although it still has its files.
-        Routine
-            .line()
-            .simulated(&lines::LOAD_OVER)
-            .changes_data(|before, facts| {
-                let end = facts.get("offset").and_then(Fact::as_number);
-                before.max(end.unwrap_or_default())
-            }),
-        Routine.line().generic().matching(&[
-            "For more information, please visit the url",
-            "See http* for further details",
-        ]),
-        Routine
-            .line()
-            .matching(&simulated)
-            .matching(RECOVERY_MARKERS.begins),
+        format!("CODE: {code} DESC"),
+        format!("CODE: {code}, DESC"),
+        format!("Response Code: {code}, remark"),
+        format!("error:{code},in file"),
+        format!("Exception\",\"code\":{code}}}"),
+        format!("response-code={code}]"),
     ]
 }
 
@@ -146,4 +136,14 @@ fn path_in_store(path: &str) -> Option<&str> {
     let file = || FILES.iter().find_map(|file| path.strip_suffix(file));
     let start = folder.or_else(|| file().map(str::len))?;
     path.get(start..)?.strip_prefix('/')
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn the_tables_are_valid() {
+        if let Err(mistake) = &*super::PARSED {
+            panic!("{mistake}");
+        }
+    }
 }

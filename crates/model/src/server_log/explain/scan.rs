@@ -6,10 +6,10 @@ use super::startup::{Moment, Startup};
 use super::{ExplainedLine, LoggedStartup, Relevance};
 use crate::facts;
 use crate::server_log::catalog::{
-    Impact, KnownLine, LineContext, LineMatch, LogCatalog, OTHER, text_key,
+    Blame, Impact, KnownLine, LineContext, LineMatch, LogCatalog, OTHER, text_key,
 };
-use crate::server_log::host::KILLED;
 use crate::server_log::interrupted::RecoveryProgress;
+use crate::server_log::known_lines::KILLED;
 use crate::server_log::paste::{Entry, Level};
 use crate::server_log::search::SearchText;
 use crate::{Fact, Facts, Severity, ids};
@@ -148,7 +148,7 @@ impl NodeScan {
         }
     }
 
-    fn explain(&mut self, source: Source<'_>, mut matches: Vec<LineMatch<'_>>) {
+    fn explain(&mut self, source: Source<'_>, mut matches: Vec<LineMatch<'static>>) {
         let Source { catalog, entry, .. } = source;
         let is_recognised = !matches.is_empty();
         let with_impact = |impact| matches.iter().find(|found| found.known.impact == impact);
@@ -225,7 +225,7 @@ impl NodeScan {
                 has_info_lines: self.has_info_lines,
                 had_data: self.data.0 > 0 && self.data.1.precedes(&self.moment(source), false),
             };
-            (found.known.condition)(&context).then_some((found, subject))
+            found.known.applies(&context).then_some((found, subject))
         });
         let first = causes.next()?;
         // A message about a failed request does not make an unknown exception harmless.
@@ -253,7 +253,7 @@ impl NodeScan {
     fn add_known(
         &mut self,
         source: Source<'_>,
-        cause: LineMatch<'_>,
+        cause: LineMatch<'static>,
         subject: String,
         operation: Option<&KnownLine>,
         exits: bool,
@@ -261,7 +261,7 @@ impl NodeScan {
         let known = cause.known;
         // `OTHER` is no specific rule or finding, so it does not replace the previous line.
         if known.id != OTHER {
-            self.startup.remember(&subject, known.id);
+            self.startup.remember(&subject, &known.id);
         }
         let is_warning = source.entry.level == Level::Warning;
         let impact = match known.impact {
@@ -287,20 +287,19 @@ impl NodeScan {
         let offset = if quotes_wrapper { 0 } else { cause.span.start };
         let mut event = self.new_event(source, offset, impact);
         event.kind = Some(cause.index);
-        event.text_with_host_error = known.text_with_host_error;
+        event.text_with_host_error = known.text_with_host_error.as_deref();
         let paths = (!subject.is_empty()).then(|| subject.clone()).into_iter();
-        let needs = known.needs.iter().map(|path| (*path).to_owned());
-        event.paths_to_examine = paths.chain(needs).collect();
+        event.paths_to_examine = paths.chain(known.needs.iter().cloned()).collect();
         // Lines without a subject fold into one event.
         if impact != Impact::Harmless && !known.is_host_error {
             event.subject = subject;
         }
         let line = &mut event.line;
-        known.id.clone_into(&mut line.id);
+        line.id.clone_from(&known.id);
         line.texts.clone_from(&known.texts);
         line.cure.clone_from(&known.cure);
         line.facts = cause.facts;
-        line.sample = known.sample.map(str::to_owned);
+        line.sample.clone_from(&known.sample);
         let operation = operation.filter(|_| impact != Impact::Harmless);
         line.operation = operation.and_then(|wrapper| wrapper.texts.first().cloned());
         line.is_host_error = known.is_host_error;
@@ -320,10 +319,11 @@ impl NodeScan {
     /// Turns the latest event into a warning, if it looked harmless and `cause` shows that it was
     /// not.
     fn blame_previous_event(&mut self, cause: &LineMatch<'_>) {
-        let Some((id, text)) = cause.known.blames else {
+        let Some(Blame { id, text }) = &cause.known.blames else {
             return;
         };
-        let is_blamed = |event: &mut Event| event.line.id == id && event.impact == Impact::Harmless;
+        let is_blamed =
+            |event: &mut Event| event.line.id == *id && event.impact == Impact::Harmless;
         if let Some(mut blamed) = self.events.0.pop_if(is_blamed) {
             blamed.impact = Impact::Harms;
             let line = &mut blamed.line;
