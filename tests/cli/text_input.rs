@@ -44,9 +44,12 @@ fn broker_conf_takes_effect_in_exactly_the_forms_that_java_reads() {
 #[test]
 fn a_given_settings_file_in_utf16_is_refused_by_name() {
     let folder = Folder::with(&ROCKETMQ, "store");
-    folder.write("wide.conf", utf16("brokerName=a\n"));
-    let answer = folder.recover("store", &["--conf", "wide.conf"]);
-    answer.assert_error("wide.conf");
+    let marked = utf16("brokerName=a\n");
+    for bytes in [&marked[..], &marked[2..]] {
+        folder.write("wide.conf", bytes);
+        let answer = folder.recover("store", &["--conf", "wide.conf"]);
+        answer.assert_error("wide.conf is in UTF-16");
+    }
 }
 
 #[cfg(unix)]

@@ -121,6 +121,20 @@ fn prefixes_and_encodings_do_not_change_the_answer() {
 }
 
 #[test]
+fn utf16_without_a_byte_order_mark_is_refused_with_its_cause() {
+    let log: Vec<u8> = KAFKA_CRC
+        .encode_utf16()
+        .flat_map(u16::to_le_bytes)
+        .collect();
+    let output = run(&["explain", "-"], &log);
+    let error = String::from_utf8_lossy(&output.stderr);
+    assert_eq!(output.status.code(), Some(3), "{error}");
+    for part in ["input.log", "UTF-16", "UTF-8"] {
+        assert!(error.contains(part), "{error}");
+    }
+}
+
+#[test]
 fn exceptions_are_named_by_their_rule_or_finding() {
     let failures = [
         (

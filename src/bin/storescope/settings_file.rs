@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
+use storescope_bytes::decode::text::{is_unmarked_utf16, is_utf16};
 use storescope_bytes::store::StorePath;
 use storescope_bytes::store::host::Host;
 use storescope_engine::input::{self, JAR_FOLDERS};
@@ -30,7 +31,7 @@ pub fn is_settings_file(path: &Path) -> bool {
         Ok(bytes)
     };
     let is_settings = |bytes: Vec<u8>| {
-        if is_utf16(&bytes) {
+        if is_utf16(&bytes) || is_unmarked_utf16(&bytes) {
             return has_settings_name(path);
         }
         !bytes.contains(&0)
@@ -50,10 +51,6 @@ fn has_dated_line(bytes: &[u8]) -> bool {
             [b'0'..=b'9', b'0'..=b'9', b'0'..=b'9', b'0'..=b'9', b'-', ..]
         )
     })
-}
-
-fn is_utf16(bytes: &[u8]) -> bool {
-    matches!(bytes, [0xff, 0xfe, ..] | [0xfe, 0xff, ..])
 }
 
 #[derive(Clone)]
@@ -84,7 +81,7 @@ impl SettingsFile {
         let name = path.to_string_lossy();
         let (broker, conf) = input::read_conf_with_broker(&StorePath::new(&name), &bytes)
             .ok_or_else(|| {
-                if is_utf16(&bytes) {
+                if is_utf16(&bytes) || is_unmarked_utf16(&bytes) {
                     format!("{name} is in UTF-16, which no broker can read; save it as UTF-8 without a byte order mark")
                 } else {
                     format!("{name} contains no settings for a broker, or those of several")

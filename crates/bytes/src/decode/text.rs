@@ -10,39 +10,42 @@ use std::borrow::Cow;
 
 /// Decodes a file. Without a byte order mark, each line is UTF-8 if it can be, and GBK otherwise.
 pub fn decode_text_file(bytes: &[u8]) -> String {
-    let (encoding, mark_len) = encoding_of(bytes);
-    decode_as(encoding, bytes.get(mark_len..).unwrap_or_default())
+    decode_text_file_part(bytes, bytes)
 }
 
-/// Decodes the end of a file that starts with `head`. For UTF-16, `tail` must start at an even
+/// Decodes a part of a file that starts with `head`. For UTF-16, `part` must start at an even
 /// offset.
-pub fn decode_text_file_tail(head: &[u8], tail: &[u8]) -> String {
-    let text = decode_as(encoding_of(head).0, tail);
-    text.strip_prefix('\u{feff}')
-        .map(str::to_owned)
-        .unwrap_or(text)
+pub fn decode_text_file_part(head: &[u8], part: &[u8]) -> String {
+    let text = match utf16_of(head) {
+        Some(encoding) => charset::decode_lossy(encoding, part),
+        // One torn character in a log must not change how its other lines are read.
+        None => part
+            .split_inclusive(|byte| *byte == b'\n')
+            .map(|line| utf8_or_gbk(line).unwrap_or_else(|| String::from_utf8_lossy(line)))
+            .collect(),
+    };
+    match text.strip_prefix('\u{feff}') {
+        Some(rest) => rest.to_owned(),
+        None => text,
+    }
 }
 
 /// Returns true if a file begins with a byte order mark of UTF-16, as PowerShell writes it.
 pub fn is_utf16(head: &[u8]) -> bool {
-    encoding_of(head).0 != UTF_8
+    utf16_of(head).is_some()
 }
 
-fn encoding_of(head: &[u8]) -> (&'static Encoding, usize) {
-    Encoding::for_bom(head).unwrap_or((UTF_8, 0))
+/// Returns true if a file looks like UTF-16 without a byte order mark. Such a file is not decoded,
+/// so this only chooses the error.
+pub fn is_unmarked_utf16(head: &[u8]) -> bool {
+    let units = head.as_chunks::<2>().0.iter().take(256);
+    let is_ascii = |unit: &&[u8; 2]| matches!(unit, [b' '..=b'~', 0] | [0, b' '..=b'~']);
+    !is_utf16(head) && units.clone().filter(is_ascii).count() > units.len() / 2
 }
 
-fn decode_as(encoding: &'static Encoding, bytes: &[u8]) -> String {
-    if encoding != UTF_8 {
-        return charset::decode_lossy(encoding, bytes);
-    }
-    if let Ok(text) = str::from_utf8(bytes) {
-        return text.to_owned();
-    }
-    let lines = bytes.split_inclusive(|byte| *byte == b'\n');
-    let decoded =
-        lines.map(|line| utf8_or_gbk(line).unwrap_or_else(|| String::from_utf8_lossy(line)));
-    decoded.collect()
+fn utf16_of(head: &[u8]) -> Option<&'static Encoding> {
+    let (encoding, _) = Encoding::for_bom(head)?;
+    (encoding != UTF_8).then_some(encoding)
 }
 
 fn utf8_or_gbk(bytes: &[u8]) -> Option<Cow<'_, str>> {
@@ -77,8 +80,14 @@ mod tests {
         ];
         for bytes in forms {
             assert_eq!(decode_text_file(&bytes), text);
-            assert_eq!(decode_text_file_tail(&bytes, &bytes), text);
+            assert!(!is_unmarked_utf16(&bytes));
         }
+    }
+
+    #[test]
+    fn a_part_that_begins_inside_a_character_keeps_its_other_lines() {
+        let file = "数据\n/数据/commitlog\n".as_bytes();
+        assert!(decode_text_file_part(file, &file[1..]).ends_with("\n/数据/commitlog\n"));
     }
 
     #[test]

@@ -24,7 +24,7 @@ pub struct ExplainedInput {
     pub explanation: Option<LogExplanation>,
     /// The files that were read, but are not logs of that broker.
     pub ignored: Vec<String>,
-    /// Problems with archives and compressed files.
+    /// Problems with archives, compressed files and encodings.
     pub findings: Vec<Finding>,
     /// The chief error in text that names no broker, such as a JVM that lacks memory.
     pub unattributed_error: Option<ExplainedLine>,
@@ -77,7 +77,10 @@ impl<'b> BrokerList<'b> {
             .files()
             .all(|(path, _)| path.name() == PASTED_FILE);
         match reader.read_selected(&opened.store, &may_be_log, 0, &mut |_| {}) {
-            Ok(()) => opened.explained_log = reader.finish().explanation,
+            Ok(()) => {
+                opened.findings.extend(reader.encoding_errors());
+                opened.explained_log = reader.finish().explanation;
+            }
             Err(error) => opened.store.note_unlisted(StorePath::new(""), error),
         }
         if let Some(log) = &opened.explained_log {
@@ -140,7 +143,8 @@ impl LogReader<'_> {
     }
 
     /// Explains what has been read.
-    pub fn finish(self) -> ExplainedInput {
+    pub fn finish(mut self) -> ExplainedInput {
+        self.findings.extend(self.encoding_errors());
         let unattributed_error = self.explainer.chief_error();
         let (explanation, ignored) = self.explainer.finish();
         ExplainedInput {
@@ -149,6 +153,13 @@ impl LogReader<'_> {
             ignored,
             findings: self.findings,
         }
+    }
+
+    fn encoding_errors(&self) -> Vec<Finding> {
+        let files = self.explainer.unmarked_utf16.iter();
+        files
+            .map(|file| server_log::encoding_finding(file, Severity::Error))
+            .collect()
     }
 
     fn read_selected(

@@ -7,14 +7,14 @@ use storescope_bytes::store::archive::{self, ArchiveFormat, Limits};
 use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath, read_range};
 use storescope_model::facts;
 use storescope_model::server_log::PASTED_FILE;
-use storescope_model::{Finding, Severity, ids};
+use storescope_model::{Fact, Finding, Severity, ids};
 
 /// The maximum number of bytes to keep for the comparison with the simulated startup. The last
 /// startup is near the end of the log.
 const MAX_BYTES: u64 = 32 << 20;
 
 /// Returns the end of the log, oldest lines first. `name` is the name of the current file, such as
-/// `server.log`. A compressed file that is damaged adds a finding.
+/// `server.log`. A file that cannot be unpacked or decoded adds a finding.
 pub(super) fn read_server_log(
     input: &Store,
     name: &str,
@@ -29,12 +29,22 @@ pub(super) fn read_server_log(
         // Skip a file that cannot be read, because the server log is optional. The store records
         // the failure.
         if let Some(file) = decompress_if_gzip(path, file, findings) {
+            if read_head(&*file).is_ok_and(|head| text::is_unmarked_utf16(&head)) {
+                findings.push(encoding_finding(path.as_str(), Severity::Info));
+                continue;
+            }
             texts.extend(read_text_from(&*file, tail_start(&*file, remaining_bytes)).ok());
             remaining_bytes = remaining_bytes.saturating_sub(file.size());
         }
     }
     texts.reverse();
     (!texts.is_empty()).then(|| texts.join("\n"))
+}
+
+/// Says that a log is in UTF-16 without a byte order mark, and so was not read.
+pub(super) fn encoding_finding(path: &str, severity: Severity) -> Finding {
+    let facts = facts! { path = Fact::path(path) };
+    Finding::new(ids::SERVER_LOG_ENCODING, severity, None, facts)
 }
 
 /// Returns the end of the text that was pasted into the page before the store was dropped.
@@ -144,11 +154,16 @@ fn tail_start(file: &dyn ReadAt, max_bytes: u64) -> u64 {
     file.size().saturating_sub(max_bytes).next_multiple_of(2)
 }
 
+/// Returns the bytes that show a file's encoding.
+fn read_head(file: &dyn ReadAt) -> Result<Vec<u8>, ReadError> {
+    read_range(file, 0..file.size().min(512))
+}
+
 /// Decodes a text file from `start` to its end, in the encoding that its byte order mark names.
 fn read_text_from(file: &dyn ReadAt, start: u64) -> Result<String, ReadError> {
-    let head = read_range(file, 0..file.size().min(3))?;
+    let head = read_head(file)?;
     let tail = read_range(file, start.min(file.size())..file.size())?;
-    Ok(text::decode_text_file_tail(&head, &tail))
+    Ok(text::decode_text_file_part(&head, &tail))
 }
 
 #[cfg(test)]

@@ -252,6 +252,24 @@ fn a_server_log_is_matched_in_any_encoding_and_under_a_rotated_name() {
     }
 }
 
+#[test]
+fn a_server_log_in_utf16_without_a_byte_order_mark_is_named_and_not_read() {
+    let log =
+        "[2026-03-02 14:02:11,902] INFO Kafka Server started (kafka.server.KafkaRaftServer)\n";
+    let bytes: Vec<u8> = log.encode_utf16().flat_map(u16::to_be_bytes).collect();
+    let store = kafka::case("3.9.2", "crash-undamaged").store();
+    for mut files in [store, storescope_bytes::store::Store::default()] {
+        files.insert(
+            StorePath::new("logs/server.log"),
+            std::rc::Rc::new(bytes.clone()),
+        );
+        let opened = input::open(files);
+        let mut findings = opened.findings.iter();
+        assert!(findings.any(|finding| finding.id == "server-log-encoding"));
+        assert!(opened.own_log.is_none());
+    }
+}
+
 /// A step keeps only the first three lines of a series, such as `load FILE OK`.
 #[test]
 fn the_later_lines_of_a_series_are_no_contradiction() {

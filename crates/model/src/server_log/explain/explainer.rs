@@ -25,6 +25,8 @@ pub struct LogExplainer {
     is_named: bool,
     /// True if the user has given the input as a log, so that less evidence is enough.
     pub is_given_as_log: bool,
+    /// The files that were not read, because they are in UTF-16 without a byte order mark.
+    pub unmarked_utf16: Vec<String>,
     logs: Vec<Log>,
 }
 
@@ -51,6 +53,7 @@ impl LogExplainer {
             brokers,
             is_named,
             is_given_as_log: false,
+            unmarked_utf16: Vec::new(),
             logs,
         }
     }
@@ -78,6 +81,9 @@ impl LogExplainer {
                 break;
             }
             reader.read(&chunk, &mut visit);
+        }
+        if reader.is_unmarked_utf16() {
+            self.unmarked_utf16.push(file.to_owned());
         }
         let is_text = !reader.is_binary();
         reader.finish(&mut visit);

@@ -1,11 +1,11 @@
 //! Decodes a stream of bytes, and splits it into lines of limited length.
 
-use storescope_bytes::decode::text::decode_text_file;
+use storescope_bytes::decode::text::{self, decode_text_file};
 use storescope_bytes::store::find::is_zeros;
 
 /// A longer line is passed on in parts.
 const MAX_LINE_BYTES: usize = 64 << 10;
-/// The number of bytes from which the encoding is detected.
+/// The number of bytes that show whether a file is text.
 const SAMPLE_BYTES: usize = 512;
 /// A sample with this many runs of control characters is not text.
 const MIN_BINARY_RUNS: usize = 6;
@@ -18,18 +18,44 @@ pub(super) struct RawLine<'t> {
     pub is_partial: bool,
 }
 
-#[derive(Clone, Copy)]
-enum Encoding {
+/// What the beginning of a file shows it to be.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum FileKind {
     /// UTF-8 or GBK, which is decided for each line.
-    Bytes,
-    /// UTF-16, with the function that reads its byte order.
-    Utf16(fn([u8; 2]) -> u16),
+    Text,
+    /// UTF-16, with its byte order mark.
+    Utf16([u8; 2]),
+    /// UTF-16 without a byte order mark, which is not read.
+    UnmarkedUtf16,
+    Binary,
+}
+
+impl FileKind {
+    fn of(head: &[u8]) -> Self {
+        if let Some(mark) = head.first_chunk().filter(|_| text::is_utf16(head)) {
+            return Self::Utf16(*mark);
+        }
+        let pairs = head.as_chunks::<2>().0.iter();
+        let sample = pairs.skip_while(|pair| **pair == [0, 0]);
+        let sample: Vec<u8> = sample.flatten().take(SAMPLE_BYTES).copied().collect();
+        if text::is_unmarked_utf16(&sample) {
+            return Self::UnmarkedUtf16;
+        }
+        let is_control = |byte: u8| byte < b' ' && !b"\t\n\r\x1b".contains(&byte);
+        let neighbours = sample.iter().zip(sample.iter().skip(1));
+        let runs = neighbours.filter(|(before, byte)| is_control(**byte) && !is_control(**before));
+        if runs.count() >= MIN_BINARY_RUNS {
+            Self::Binary
+        } else {
+            Self::Text
+        }
+    }
 }
 
 #[derive(Default)]
 pub(super) struct LineSplitter {
-    pub is_binary: bool,
-    encoding: Option<Encoding>,
+    /// `None` until a chunk has more than zeros.
+    pub kind: Option<FileKind>,
     line: Vec<u8>,
     finished_lines: u64,
     is_after_return: bool,
@@ -41,40 +67,17 @@ impl LineSplitter {
         if is_zeros(chunk) {
             return;
         }
-        let encoding = self.encoding.unwrap_or_else(|| self.detect_encoding(chunk));
-        self.encoding = Some(encoding);
-        match encoding {
-            _ if self.is_binary => {}
-            Encoding::Bytes => self.split(chunk, visit),
-            Encoding::Utf16(read) => {
-                let codes = chunk.as_chunks().0.iter().copied().map(read);
-                let text = String::from_utf16_lossy(&Vec::from_iter(codes));
-                self.split(text.as_bytes(), visit);
+        match *self.kind.get_or_insert_with(|| FileKind::of(chunk)) {
+            FileKind::Text => self.split(chunk, visit),
+            FileKind::Utf16(mark) => {
+                self.split(text::decode_text_file_part(&mark, chunk).as_bytes(), visit);
             }
+            FileKind::UnmarkedUtf16 | FileKind::Binary => {}
         }
     }
 
     pub fn finish(&mut self, visit: &mut dyn FnMut(RawLine<'_>)) {
         self.emit(self.line.len(), false, visit);
-    }
-
-    fn detect_encoding(&mut self, chunk: &[u8]) -> Encoding {
-        let pairs = chunk.as_chunks::<2>().0.iter();
-        let sample = pairs.skip_while(|pair| **pair == [0, 0]);
-        let sample = Vec::from_iter(sample.take(SAMPLE_BYTES / 2).copied());
-        for read in [u16::from_le_bytes, u16::from_be_bytes] {
-            let codes = || sample.iter().copied().map(read);
-            let ascii = codes().filter(|code| (0x20..0x7f).contains(code)).count();
-            if codes().next() == Some(0xfeff) || ascii > sample.len() / 2 {
-                return Encoding::Utf16(read);
-            }
-        }
-        let is_control = |byte: u8| byte < b' ' && !b"\t\n\r\x1b".contains(&byte);
-        let bytes = sample.as_flattened();
-        let neighbours = bytes.iter().zip(bytes.iter().skip(1));
-        let runs = neighbours.filter(|(before, byte)| is_control(**byte) && !is_control(**before));
-        self.is_binary = runs.count() >= MIN_BINARY_RUNS;
-        Encoding::Bytes
     }
 
     fn split(&mut self, mut bytes: &[u8], visit: &mut dyn FnMut(RawLine<'_>)) {

@@ -21,7 +21,7 @@ pub(super) use prefix::Level;
 use super::layout::strip_ansi_colours;
 use entries::EntryBuilder;
 use json::JsonRecords;
-use lines::{LineSplitter, RawLine};
+use lines::{FileKind, LineSplitter, RawLine};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
@@ -45,9 +45,13 @@ impl PasteReader {
         splitter.push(chunk, &mut |line| nodes.read_line(&line, visit));
     }
 
-    /// Returns true if the file has turned out not to be text.
+    /// Returns true if the file has turned out not to be text that can be read.
     pub fn is_binary(&self) -> bool {
-        self.splitter.is_binary
+        self.splitter.kind == Some(FileKind::Binary) || self.is_unmarked_utf16()
+    }
+
+    pub fn is_unmarked_utf16(&self) -> bool {
+        self.splitter.kind == Some(FileKind::UnmarkedUtf16)
     }
 
     /// Yields the last entry of each node.
