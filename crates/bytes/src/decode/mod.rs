@@ -2,7 +2,6 @@
 //! conversions, dates and Java's text handling.
 
 pub mod calendar;
-mod charset;
 pub mod crc;
 #[cfg(any(target_arch = "wasm32", test))]
 #[allow(

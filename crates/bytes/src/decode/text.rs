@@ -4,7 +4,6 @@
 //! Files that a broker reads itself are not decoded here, because the broker does not accept these
 //! forms.
 
-use super::charset;
 use encoding_rs::{Encoding, GB18030, UTF_8};
 use std::borrow::Cow;
 
@@ -17,7 +16,7 @@ pub fn decode_text_file(bytes: &[u8]) -> String {
 /// offset.
 pub fn decode_text_file_part(head: &[u8], part: &[u8]) -> String {
     let text = match utf16_of(head) {
-        Some(encoding) => charset::decode_lossy(encoding, part),
+        Some(encoding) => encoding.decode_without_bom_handling(part).0.into_owned(),
         // One torn character in a log must not change how its other lines are read.
         None => part
             .split_inclusive(|byte| *byte == b'\n')
@@ -50,7 +49,7 @@ fn utf16_of(head: &[u8]) -> Option<&'static Encoding> {
 
 fn utf8_or_gbk(bytes: &[u8]) -> Option<Cow<'_, str>> {
     let utf8 = str::from_utf8(bytes).ok().map(Cow::from);
-    utf8.or_else(|| charset::decode_strict(GB18030, bytes).map(Cow::from))
+    utf8.or_else(|| GB18030.decode_without_bom_handling_and_without_replacement(bytes))
 }
 
 /// Decodes a path in an archive. Bytes of an unknown encoding become `%xx`, so that different names
