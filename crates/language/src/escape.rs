@@ -42,13 +42,20 @@ fn escape_control_except(text: &str, stays: fn(char) -> bool) -> Cow<'_, str> {
     Cow::Owned(escaped)
 }
 
-/// Quotes a word for a POSIX shell, unless it needs no quotes. The result has no character that
-/// output would escape or replace: the shell gets those from `printf`.
+/// Quotes a word for a POSIX shell, unless it needs no quotes.
 pub fn shell_word(word: &str) -> String {
     let is_plain = |c: char| c.is_alphanumeric() || "/._-+:=,@%".contains(c);
     if !word.is_empty() && word.chars().all(is_plain) {
         word.to_owned()
-    } else if word.contains(|c: char| is_control_or_bidi(c) || c.is_whitespace() && c != ' ') {
+    } else {
+        shell_quote(word)
+    }
+}
+
+/// Quotes a word for a POSIX shell. The result has no character that output would escape or
+/// replace: the shell gets those from `printf`.
+pub(crate) fn shell_quote(word: &str) -> String {
+    if word.contains(|c: char| is_control_or_bidi(c) || c.is_whitespace() && c != ' ') {
         printed_by_shell(word)
     } else {
         format!("'{}'", word.replace('\'', "'\\''"))

@@ -16,7 +16,7 @@ use storescope_bytes::decode::num::u64_of;
 use storescope_bytes::store::as_zip::write_zip;
 use storescope_bytes::store::find::end_of_data;
 use storescope_bytes::store::{ReadError, Store, StorePath};
-use storescope_language::escape::{escape_control, is_control_or_bidi};
+use storescope_language::escape::{escape_control, shell_quote};
 use storescope_language::numbers::with_plain_spaces;
 use storescope_language::{Language, Sentence, keys};
 use storescope_model::broker::repaired_copy::{
@@ -485,26 +485,6 @@ fn append_byte_write_commands(text: &mut String, path: &StorePath, offset: u64, 
 /// Returns a sentence as one line that can be searched in a terminal.
 fn terminal_text(sentence: &Sentence) -> String {
     escape_control(&with_plain_spaces(&sentence.to_string())).into_owned()
-}
-
-/// Quotes a text as one shell word. Every shell reads back the exact text, and the word contains no
-/// control characters.
-fn shell_quote(text: &str) -> String {
-    let mut word = String::from("'");
-    for c in text.chars() {
-        match c {
-            '\'' => word.push_str("'\\''"),
-            // Command substitution would strip a trailing newline.
-            '\n' => word.push_str("'\"$newline\"'"),
-            c if is_control_or_bidi(c) => {
-                let bytes = octal_escapes(c.encode_utf8(&mut [0; 4]).as_bytes());
-                let _ = write!(word, "'\"$(printf '{bytes}')\"'");
-            }
-            c => word.push(c),
-        }
-    }
-    word.push('\'');
-    word
 }
 
 /// Escapes a value for a settings file, which the brokers read as ISO-8859-1.

@@ -7,8 +7,9 @@ set -eu
 LC_ALL=C
 export LC_ALL
 unset CDPATH
-newline='
-'
+# A quoted name takes its final newlines from the default IFS, which some shells do not restore.
+IFS=$(printf ' \t\n.')
+IFS=${IFS%.}
 store=@STORE@
 store=${1:-$store}
 say() { printf '%s\n' "$1"; }
