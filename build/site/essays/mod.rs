@@ -88,8 +88,8 @@ fn fill(template: &str, sentences: &Sentences) -> Result<String> {
             .get(key)
             .ok_or_else(|| format!("there is no text {key}"))?;
         for (tag, class, words) in prose::spans(text) {
-            page += &match (tag, prose::escape(words)) {
-                ("", words) => words,
+            page += &match (tag, html::escape(words)) {
+                ("", words) => words.into_owned(),
                 (_, words) => format!(r#"<{tag} class="{class}">{words}</{tag}>"#),
             };
         }

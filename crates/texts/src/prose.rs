@@ -28,10 +28,3 @@ pub fn spans(text: &str) -> Vec<(&'static str, &'static str, &str)> {
     }
     spans
 }
-
-/// Escapes a text for an element or a quoted attribute.
-pub fn escape(text: &str) -> String {
-    text.replace('&', "&amp;")
-        .replace('<', "&lt;")
-        .replace('"', "&quot;")
-}

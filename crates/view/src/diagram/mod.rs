@@ -14,7 +14,7 @@
 //! | [`replicas`] | the logs of several nodes on a shared axis |
 //! | `caption` | the words around a picture that is a file of its own |
 //! | [`paint`] | colours and patterns |
-//! | [`svg`] | the element tree |
+//! | [`svg`] | the elements |
 
 mod axis;
 pub(crate) mod caption;

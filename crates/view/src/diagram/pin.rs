@@ -172,7 +172,7 @@ impl<'p> Pins<'p> {
         numbered_disc(pin.number, pin.tone, (x, y))
             .with_attribute("aria-label", name)
             .with_attribute("aria-pressed", self.selected == Some(pin.number))
-            .on_activate(DiagramClickAction::open_problem(pin.number))
+            .on(DiagramClickAction::open_problem(pin.number))
     }
 }
 

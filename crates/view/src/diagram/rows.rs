@@ -171,7 +171,7 @@ impl<'d> DiagramRow<'d> {
         let label = label_text("", &name, column_width, band);
         group("link fold", [fold_arrow(is_open, band), label])
             .with_attribute("aria-expanded", is_open)
-            .on_activate(DiagramClickAction::Toggle(row_group))
+            .on(DiagramClickAction::Toggle(row_group))
     }
 
     /// Draws the number of lost user messages, ending at `x`.
@@ -221,7 +221,7 @@ impl<'d> DiagramRow<'d> {
         if !member.is_queue() {
             return button
                 .with_tooltip(&name)
-                .on_activate(DiagramClickAction::Open(name));
+                .on(DiagramClickAction::Open(name));
         }
         let is_pinned = filter.is_pinned(&name);
         let key = if is_pinned {
@@ -232,7 +232,7 @@ impl<'d> DiagramRow<'d> {
         button
             .with_tooltip(input.phrase(key, &facts! { name = &name }))
             .with_attribute("aria-pressed", is_pinned)
-            .on_activate(DiagramClickAction::Pin(name))
+            .on(DiagramClickAction::Pin(name))
     }
 
     /// Returns the entries of the row's queues in `state`. Each range covers those before it.

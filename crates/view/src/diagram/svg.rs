@@ -1,51 +1,15 @@
-//! A small SVG element tree that does not depend on a browser.
+//! The SVG elements of the diagrams.
 
 use super::DiagramClickAction;
+use crate::common::element;
 
-/// An SVG element with its attributes and children.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Element {
-    pub tag: &'static str,
-    pub attributes: Vec<(&'static str, String)>,
-    /// Unescaped text, which comes before the children.
-    pub text: String,
-    pub children: Vec<Element>,
-    /// The command to run when the user activates the element. The page renders an element that has
-    /// a command as a button.
-    pub command: Option<DiagramClickAction>,
-}
+/// An SVG element. The page renders one that has an action as a button.
+pub type Element = element::Element<DiagramClickAction>;
 
 impl Element {
-    /// Creates an element. An empty `class` adds no attribute.
-    pub(super) fn new(tag: &'static str, class: &str) -> Self {
-        let element = Self {
-            tag,
-            attributes: Vec::new(),
-            text: String::new(),
-            children: Vec::new(),
-            command: None,
-        };
-        match class {
-            "" => element,
-            class => element.with_attribute("class", class),
-        }
-    }
-
-    /// Adds an attribute.
-    pub(super) fn with_attribute(mut self, name: &'static str, value: impl ToString) -> Self {
-        self.attributes.push((name, value.to_string()));
-        self
-    }
-
     /// Adds a length attribute, rounded to a tenth of a pixel.
     pub(super) fn with_pixels(self, name: &'static str, value: f64) -> Self {
         self.with_attribute(name, format_args!("{value:.1}"))
-    }
-
-    /// Appends children.
-    pub(super) fn with_children(mut self, children: impl IntoIterator<Item = Self>) -> Self {
-        self.children.extend(children);
-        self
     }
 
     /// Adds a tooltip, unless it is empty.
@@ -55,18 +19,6 @@ impl Element {
             ..Self::new("title", "")
         };
         self.with_children(Some(title).filter(|title| !title.text.is_empty()))
-    }
-
-    /// Sets the command that a click or a key press on the element runs.
-    pub(super) fn on_activate(mut self, command: DiagramClickAction) -> Self {
-        self.command = Some(command);
-        self
-    }
-
-    /// Returns the value of an attribute.
-    pub fn attribute(&self, name: &str) -> Option<&str> {
-        let found = self.attributes.iter().find(|(key, _)| *key == name);
-        found.map(|(_, value)| value.as_str())
     }
 
     /// Returns the estimated x coordinates and the baseline of a text.
@@ -79,16 +31,6 @@ impl Element {
             None => x,
         };
         (self.tag == "text").then_some((from..from + width, y))
-    }
-
-    /// Returns this element and all elements inside it.
-    pub fn descendants(&self) -> impl Iterator<Item = &Self> {
-        let mut pending = vec![self];
-        std::iter::from_fn(move || {
-            let next = pending.pop()?;
-            pending.extend(next.children.iter().rev());
-            Some(next)
-        })
     }
 }
 

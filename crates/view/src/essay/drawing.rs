@@ -116,21 +116,21 @@ impl<'d> Drawing<'d> {
             look.id()
         };
         let name = self.text(&format!("essay.look.{id}"));
-        let hidden = element("span", "visually-hidden").text(format!(" ({name})"));
+        let hidden = element("span", "visually-hidden").with_text(format!(" ({name})"));
         element("span", &format!("cell look-{id} {class}"))
-            .child(label)
-            .child((look != Look::Stored).then_some(hidden))
+            .with_child(label)
+            .with_child((look != Look::Stored).then_some(hidden))
     }
 
     /// Draws a line before the message at `index`, with a label on the side that has more room.
     pub fn pointer(&self, index: usize, label: Sentence) -> Node {
         let after = self.columns().saturating_sub(index);
         if after < 3 {
-            return element("span", &format!("pointer left span-{index}")).child(label);
+            return element("span", &format!("pointer left span-{index}")).with_child(label);
         }
         Node::default()
-            .child((index > 0).then(|| element("span", &format!("span-{index}"))))
-            .child(element("span", &format!("pointer right span-{after}")).child(label))
+            .with_child((index > 0).then(|| element("span", &format!("span-{index}"))))
+            .with_child(element("span", &format!("pointer right span-{after}")).with_child(label))
     }
 
     /// Draws a consumer with what it receives.
@@ -162,13 +162,13 @@ impl<'d> Drawing<'d> {
         };
         let words = self.sentence(key, facts! { group = stream.group(), bodies = list });
         element("span", &format!("bubble span-{columns} {class}"))
-            .attribute("data-group", stream.group())
-            .child(element("span", "").child(words))
+            .with_attribute("data-group", stream.group())
+            .with_child(element("span", "").with_child(words))
     }
 }
 
 pub(super) fn row(class: &str, name: impl Into<Node>, cells: Node) -> Node {
     element("div", &format!("figure-row row-{class}"))
-        .child(element("span", "row-name").child(name))
-        .child(element("span", "cells").child(cells))
+        .with_child(element("span", "row-name").with_child(name))
+        .with_child(element("span", "cells").with_child(cells))
 }

@@ -25,8 +25,12 @@ pub fn result_only(simulated: &Simulated, language: Language) -> Option<Node> {
         Essay::Kafka => &[Row::Log, Row::Consumer, Row::Partition],
     });
     freeze(&mut rows);
-    let name = element("b", "").child(drawing.version_name(simulated.scene.version()));
-    Some(element("figure", "figure card").child(name).child(rows))
+    let name = element("b", "").with_child(drawing.version_name(simulated.scene.version()));
+    Some(
+        element("figure", "figure card")
+            .with_child(name)
+            .with_child(rows),
+    )
 }
 
 impl Drawing<'_> {
@@ -40,18 +44,18 @@ impl Drawing<'_> {
             .iter()
             .filter_map(|control| self.control(*control));
         element("figure", "figure card")
-            .attribute("id", format!("figure-{}", section.id))
-            .attribute("data-state", self.simulated.scene.store_state())
-            .attribute("data-step", self.simulated.step(self.scene))
-            .attribute("aria-busy", !self.simulated.is_of(self.scene))
-            .child(self.rows(section.rows))
-            .child(element("div", "figure-buttons").children(buttons))
-            .child(
+            .with_attribute("id", format!("figure-{}", section.id))
+            .with_attribute("data-state", self.simulated.scene.store_state())
+            .with_attribute("data-step", self.simulated.step(self.scene))
+            .with_attribute("aria-busy", !self.simulated.is_of(self.scene))
+            .with_child(self.rows(section.rows))
+            .with_child(element("div", "figure-buttons").with_children(buttons))
+            .with_child(
                 element("div", "caption")
-                    .attribute("role", "status")
-                    .child(caption),
+                    .with_attribute("role", "status")
+                    .with_child(caption),
             )
-            .child(self.footer(route, is_playing))
+            .with_child(self.footer(route, is_playing))
     }
 
     /// Draws a control that is not part of a row.
@@ -61,13 +65,13 @@ impl Drawing<'_> {
         let button = |class, next, is_possible: bool| {
             let is_possible = is_possible && control.range(self.essay()).contains(&next);
             element("button", class)
-                .text(self.name(control))
-                .attribute("data-control", control.id())
+                .with_text(self.name(control))
+                .with_attribute("data-control", control.id())
                 .on_if(is_possible, self.set(control, next))
         };
         let (more, other) = (value.saturating_add(1), u32::from(value == 0));
         let toggle =
-            |is_possible| button("", other, is_possible).attribute("aria-pressed", value > 0);
+            |is_possible| button("", other, is_possible).with_attribute("aria-pressed", value > 0);
         Some(match control {
             Control::Sent => button("primary", more, is_running),
             Control::Flushed => button("", sent, is_running && value < sent),
@@ -77,7 +81,7 @@ impl Drawing<'_> {
             Control::Synchronous => toggle(is_running),
             Control::Equalized => toggle(!is_running),
             Control::Stalled if value > 0 => {
-                button("", other, is_running).text(self.text(keys::ESSAY_CONTROL_STALLED_END))
+                button("", other, is_running).with_text(self.text(keys::ESSAY_CONTROL_STALLED_END))
             }
             Control::Stalled => button("", other, is_running),
             Control::Days => button("danger", more, !scene.is_on(Control::Returned)),
@@ -121,17 +125,17 @@ impl Drawing<'_> {
         let buttons = names.map(|(value, name)| {
             let is_chosen = self.scene.value(control) == value && !is_early(Control::Crash);
             choice(value, is_chosen)
-                .child(name)
+                .with_child(name)
                 .on_if(is_possible, self.set(control, value))
         });
-        self.choice_group(control).children(buttons)
+        self.choice_group(control).with_children(buttons)
     }
 
     pub fn choice_group(&self, control: Control) -> Node {
         element("div", "figure-choices")
-            .attribute("role", "group")
-            .attribute("data-control", control.id())
-            .attribute("aria-label", self.name(control))
+            .with_attribute("role", "group")
+            .with_attribute("data-control", control.id())
+            .with_attribute("aria-label", self.name(control))
     }
 
     fn player(&self, is_playing: bool) -> Node {
@@ -155,23 +159,25 @@ impl Drawing<'_> {
             )
         };
         let icon = element("svg", "icon")
-            .attribute("viewBox", "0 0 16 16")
-            .attribute("aria-hidden", true);
+            .with_attribute("viewBox", "0 0 16 16")
+            .with_attribute("aria-hidden", true);
         let button = element("button", "icon-button")
-            .attribute("id", format!("play-{}", self.scene.section.id))
-            .attribute("aria-label", self.text(key))
-            .attribute("aria-pressed", is_playing)
-            .child(icon.child(element("path", "").attribute("d", shape)))
+            .with_attribute("id", format!("play-{}", self.scene.section.id))
+            .with_attribute("aria-label", self.text(key))
+            .with_attribute("aria-pressed", is_playing)
+            .with_child(icon.with_child(element("path", "").with_attribute("d", shape)))
             .on(action);
         let slider = element("input", "")
-            .attribute("type", "range")
-            .attribute("min", 1)
-            .attribute("max", count)
-            .attribute("value", step)
-            .attribute("data-control", Control::Step.id())
-            .attribute("aria-label", self.text(keys::STRIP_LABEL))
+            .with_attribute("type", "range")
+            .with_attribute("min", 1)
+            .with_attribute("max", count)
+            .with_attribute("value", step)
+            .with_attribute("data-control", Control::Step.id())
+            .with_attribute("aria-label", self.text(keys::STRIP_LABEL))
             .on(Action::Slide(self.scene.clone(), Control::Step));
-        element("div", "picture-player").child(button).child(slider)
+        element("div", "picture-player")
+            .with_child(button)
+            .with_child(slider)
     }
 
     /// Draws the broker's version, and what else can be done with the figure.
@@ -185,11 +191,11 @@ impl Drawing<'_> {
                 ..Route::new(StoreSource::Sample(section.essay.sample()))
             };
             element("a", "to-timeline")
-                .text(self.text(keys::ESSAY_TIMELINE))
+                .with_text(self.text(keys::ESSAY_TIMELINE))
                 .leading_to(store, scene)
         });
         let reset = element("button", "plain reset")
-            .text(self.text(keys::ESSAY_RESET))
+            .with_text(self.text(keys::ESSAY_RESET))
             .on(Action::Show(Scene::opening(section)));
         let mut toggled = route.clone().with_scene(scene);
         toggled.is_projected = !route.is_projected;
@@ -200,13 +206,13 @@ impl Drawing<'_> {
         };
         let project = Action::Leave(scene.clone(), Box::new(Route::to_course(toggled)));
         element("div", "figure-foot")
-            .child(element("span", "").text(self.version_name(scene.version())))
-            .child(has_steps.then(|| self.player(is_playing)))
-            .child(timeline)
-            .child((!section.is_exercise()).then_some(reset))
-            .child(
+            .with_child(element("span", "").with_text(self.version_name(scene.version())))
+            .with_child(has_steps.then(|| self.player(is_playing)))
+            .with_child(timeline)
+            .with_child((!section.is_exercise()).then_some(reset))
+            .with_child(
                 element("button", "plain project")
-                    .text(self.text(key))
+                    .with_text(self.text(key))
                     .on(project),
             )
     }
@@ -214,6 +220,6 @@ impl Drawing<'_> {
 
 pub(super) fn choice(value: u32, is_chosen: bool) -> Node {
     element("button", "")
-        .attribute("data-value", value)
-        .attribute("aria-pressed", is_chosen)
+        .with_attribute("data-value", value)
+        .with_attribute("aria-pressed", is_chosen)
 }

@@ -1,5 +1,7 @@
-//! An HTML element tree that does not depend on a browser.
+//! The HTML elements of the course.
 
+use crate::common::element::Element;
+use crate::common::html::escape;
 use crate::course::control::Control;
 use crate::course::essay::Essay;
 use crate::course::scene::Scene;
@@ -25,27 +27,12 @@ pub enum Action {
     Leave(Scene, Box<Route>),
 }
 
-/// An element, or with an empty tag only its contents.
-#[derive(Clone, Debug, Default)]
-pub struct Node {
-    pub tag: &'static str,
-    pub attributes: Vec<(&'static str, String)>,
-    /// Unescaped text, which comes before the children.
-    pub text: String,
-    pub children: Vec<Node>,
-    pub action: Option<Action>,
-    /// The key of the paragraph that the children show.
-    key: Option<String>,
-}
+/// An HTML element of the course.
+pub type Node = Element<Action>;
 
 /// Creates an element. An empty `class` adds no attribute.
 pub(super) fn element(tag: &'static str, class: &str) -> Node {
-    let attributes = (!class.is_empty()).then(|| ("class", class.trim().to_owned()));
-    Node {
-        tag,
-        attributes: attributes.into_iter().collect(),
-        ..Node::default()
-    }
+    Node::new(tag, class.trim())
 }
 
 impl Node {
@@ -54,44 +41,19 @@ impl Node {
         let key = &essay.text_key(key, language);
         let spans = spans(language.find(key).unwrap_or(key)).into_iter();
         Self {
-            key: Some(key.to_owned()),
+            text_key: Some(key.to_owned()),
             ..spans
-                .map(|(tag, class, words)| element(tag, class).text(words))
+                .map(|(tag, class, words)| element(tag, class).with_text(words))
                 .collect()
         }
     }
 
-    pub(super) fn attribute(mut self, name: &'static str, value: impl ToString) -> Self {
-        self.attributes.push((name, value.to_string()));
-        self
-    }
-
     pub(super) fn disabled_if(self, is_disabled: bool) -> Self {
         if is_disabled {
-            self.attribute("disabled", "")
+            self.with_attribute("disabled", "")
         } else {
             self
         }
-    }
-
-    pub(super) fn text(mut self, text: impl ToString) -> Self {
-        self.text = text.to_string();
-        self
-    }
-
-    pub(super) fn child(mut self, child: impl Into<Self>) -> Self {
-        self.children.push(child.into());
-        self
-    }
-
-    pub(super) fn children(mut self, children: impl IntoIterator<Item = Self>) -> Self {
-        self.children.extend(children);
-        self
-    }
-
-    pub(super) fn on(mut self, action: Action) -> Self {
-        self.action = Some(action);
-        self
     }
 
     /// A button that is used up keeps the focus, which a disabled one would lose.
@@ -99,22 +61,22 @@ impl Node {
         if is_possible {
             self.on(action)
         } else {
-            self.attribute("aria-disabled", true)
+            self.with_attribute("aria-disabled", true)
         }
     }
 
     /// Makes this a link from the section of `scene`.
     pub(super) fn leading_to(self, route: Route, scene: &Scene) -> Self {
-        self.attribute("href", format!("#{}", route.fragment()))
+        self.with_attribute("href", format!("#{}", route.fragment()))
             .on(Action::Leave(scene.clone(), Box::new(route)))
     }
 
     /// Returns the HTML, with disabled controls and `{{KEY}}` in place of each paragraph.
     pub fn template(&self) -> String {
-        if let Some(key) = &self.key {
+        if let Some(key) = &self.text_key {
             return ["{{", key, "}}"].concat();
         }
-        let mut inner = escape(&self.text);
+        let mut inner = escape(&self.text).into_owned();
         inner.extend(self.children.iter().map(Self::template));
         let attributes = self
             .attributes
@@ -134,7 +96,7 @@ impl Node {
 
 impl FromIterator<Self> for Node {
     fn from_iter<I: IntoIterator<Item = Self>>(children: I) -> Self {
-        Self::default().children(children)
+        Self::default().with_children(children)
     }
 }
 
@@ -146,7 +108,7 @@ impl From<Option<Self>> for Node {
 
 impl From<&str> for Node {
     fn from(text: &str) -> Self {
-        Self::default().text(text)
+        Self::default().with_text(text)
     }
 }
 
@@ -158,7 +120,7 @@ impl From<Sentence> for Node {
                 TextStyle::Strong => element("b", colour_of(&span.text)),
                 TextStyle::Mono => element("code", ""),
             };
-            node.text(span.text)
+            node.with_text(span.text)
         });
         spans.collect()
     }

@@ -41,14 +41,14 @@ impl CoursePage<'_> {
             .last()
             .map(|last| self.closing(&self.route.scene(last)));
         Node::default()
-            .child(element("h1", "").child(self.prose(essay, keys::ESSAY_TITLE)))
-            .child(element("p", "opening").child(self.prose(essay, keys::ESSAY_LEAD)))
-            .children(
+            .with_child(element("h1", "").with_child(self.prose(essay, keys::ESSAY_TITLE)))
+            .with_child(element("p", "opening").with_child(self.prose(essay, keys::ESSAY_LEAD)))
+            .with_children(
                 (1..)
                     .zip(sections)
                     .map(|(number, section)| self.section(number, section)),
             )
-            .child(closing)
+            .with_child(closing)
     }
 
     fn prose(&self, essay: Essay, key: &str) -> Node {
@@ -59,7 +59,7 @@ impl CoursePage<'_> {
     fn frame(&self, section: &'static Section) -> Node {
         let is_shown = self.route.projected_section() == Some(section);
         element("section", if is_shown { "shown" } else { "" })
-            .attribute("id", format!("section-{}", section.id))
+            .with_attribute("id", format!("section-{}", section.id))
     }
 
     /// Returns a figure and its questions, or a placeholder until it has been simulated.
@@ -69,7 +69,7 @@ impl CoursePage<'_> {
             simulated.and_then(|simulated| Drawing::new(scene, simulated, self.language))
         else {
             return (
-                element("div", "figure waiting card").child(element("progress", "")),
+                element("div", "figure waiting card").with_child(element("progress", "")),
                 None,
             );
         };
@@ -90,81 +90,84 @@ impl CoursePage<'_> {
         let scene = self.route.scene(section);
         let (figure, question) = self.figure(&scene);
         self.frame(section)
-            .child(
+            .with_child(
                 element("h2", "")
-                    .text(format!("{number}. "))
-                    .child(part("title")),
+                    .with_text(format!("{number}. "))
+                    .with_child(part("title")),
             )
-            .child(element("p", "").child(part("text")))
-            .child(element("p", "").child(part("try")))
-            .child(figure)
-            .child(part("more").map(|more| element("p", "").child(more)))
-            .child(question)
-            .child(self.further_reading(&scene))
+            .with_child(element("p", "").with_child(part("text")))
+            .with_child(element("p", "").with_child(part("try")))
+            .with_child(figure)
+            .with_child(part("more").map(|more| element("p", "").with_child(more)))
+            .with_child(question)
+            .with_child(self.further_reading(&scene))
     }
 
     /// Links to the section's lessons and to the broker's source.
     fn further_reading(&self, scene: &Scene) -> Node {
         let section = scene.section;
-        let line = |class, key| element("p", class).child(self.prose(section.essay, key));
+        let line = |class, key| element("p", class).with_child(self.prose(section.essay, key));
         let lessons = section.lessons.iter().filter_map(|id| {
             let lesson = self.lessons.iter().find(|lesson| lesson.id == *id)?;
             Some(
                 element("a", "")
-                    .text(&lesson.title)
+                    .with_text(&lesson.title)
                     .leading_to(lesson.route.clone(), scene),
             )
         });
-        let source = source_of(section)
-            .map(|(name, address)| element("a", "").attribute("href", address).text(name));
+        let source = source_of(section).map(|(name, address)| {
+            element("a", "")
+                .with_attribute("href", address)
+                .with_text(name)
+        });
         Node::default()
-            .child(
+            .with_child(
                 (!section.lessons.is_empty())
-                    .then(|| line("practice", keys::ESSAY_EXERCISES).children(lessons)),
+                    .then(|| line("practice", keys::ESSAY_EXERCISES).with_children(lessons)),
             )
-            .child(line("cited", keys::ESSAY_SOURCE).child(source))
+            .with_child(line("cited", keys::ESSAY_SOURCE).with_child(source))
     }
 
     fn closing(&self, last: &Scene) -> Node {
         let essay = last.section.essay;
-        let block = |tag, key: &str| element(tag, "").child(self.prose(essay, key));
+        let block = |tag, key: &str| element(tag, "").with_child(self.prose(essay, key));
         let list = |key| {
             let items = (1..=3).map(|number| block("li", &format!("{key}.{number}")));
-            [block("h2", key), element("ul", "").children(items)]
+            [block("h2", key), element("ul", "").with_children(items)]
         };
         let advice = element("section", "")
-            .attribute("id", "section-advice")
-            .children(list(keys::ESSAY_SET))
-            .children(list(keys::ESSAY_MONITOR))
-            .child(block("p", keys::ESSAY_ADVICE));
+            .with_attribute("id", "section-advice")
+            .with_children(list(keys::ESSAY_SET))
+            .with_children(list(keys::ESSAY_MONITOR))
+            .with_child(block("p", keys::ESSAY_ADVICE));
         let link = |key, route| {
             element("a", "button")
-                .child(self.prose(essay, key))
+                .with_child(self.prose(essay, key))
                 .leading_to(route, last)
         };
         let exercise = CourseRoute::at(&self.route.scene(essay.random_exercise()));
         let onwards = element("p", "onwards")
-            .child(link(keys::ESSAY_DESIGNS_OPEN, Route::parse("designs")))
-            .child(link(keys::ESSAY_EXERCISES_NEXT, Route::to_course(exercise)));
+            .with_child(link(keys::ESSAY_DESIGNS_OPEN, Route::parse("designs")))
+            .with_child(link(keys::ESSAY_EXERCISES_NEXT, Route::to_course(exercise)));
         let designs = element("section", "")
-            .attribute("id", "section-designs")
-            .children([
+            .with_attribute("id", "section-designs")
+            .with_children([
                 block("h2", keys::DESIGNS_HEAD),
                 block("p", keys::ESSAY_DESIGNS),
                 onwards,
             ]);
-        Node::default().child(advice).child(designs)
+        Node::default().with_child(advice).with_child(designs)
     }
 
     fn exercise(&self, section: &'static Section) -> Node {
-        let block = |tag, key| element(tag, "").child(self.prose(section.essay, key));
+        let block = |tag, key| element(tag, "").with_child(self.prose(section.essay, key));
         let (figure, questions) = self.figure(&self.route.scene(section));
         self.frame(section)
-            .children([
+            .with_children([
                 block("h1", keys::ESSAY_EXERCISE_TITLE),
                 block("p", keys::ESSAY_EXERCISE_TEXT),
                 figure,
             ])
-            .child(questions)
+            .with_child(questions)
     }
 }

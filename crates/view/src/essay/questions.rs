@@ -20,8 +20,8 @@ impl Drawing<'_> {
             keys::ESSAY_EXERCISE_WRONG
         };
         element("b", "")
-            .attribute("data-right", is_right)
-            .text(self.sentence(key, facts! { answer = answer }))
+            .with_attribute("data-right", is_right)
+            .with_text(self.sentence(key, facts! { answer = answer }))
     }
 
     /// Draws a section's question. An answer makes the figure play what the question describes.
@@ -41,22 +41,22 @@ impl Drawing<'_> {
         let buttons = choices.map(|(number, value)| {
             let answered = question.scene.with(Control::Guess, number);
             choice(number, number == guess)
-                .text(value)
+                .with_text(value)
                 .on(Action::Break(answered))
         });
         let prose = |key: &str| Node::prose(self.essay(), key, self.language);
         let ask = element("p", "")
-            .child(element("b", "").child(prose(keys::ESSAY_QUESTION)))
-            .child(" ")
-            .child(prose(&format!("essay.{}.ask", self.scene.section.id)));
+            .with_child(element("b", "").with_child(prose(keys::ESSAY_QUESTION)))
+            .with_child(" ")
+            .with_child(prose(&format!("essay.{}.ask", self.scene.section.id)));
         let status = element("span", "")
-            .attribute("role", "status")
-            .child(verdict);
+            .with_attribute("role", "status")
+            .with_child(verdict);
         Some(
-            element("div", "questions").child(ask).child(
+            element("div", "questions").with_child(ask).with_child(
                 self.choice_group(Control::Guess)
-                    .children(buttons)
-                    .child(status),
+                    .with_children(buttons)
+                    .with_child(status),
             ),
         )
     }
@@ -69,13 +69,13 @@ impl Drawing<'_> {
             && !scene.is_on(Control::Checked)
             && predictions.iter().all(|guess| scene.is_on(guess.control));
         let check = element("button", "primary")
-            .attribute("data-control", Control::Checked.id())
-            .text(self.text(keys::ESSAY_CHECK))
+            .with_attribute("data-control", Control::Checked.id())
+            .with_text(self.text(keys::ESSAY_CHECK))
             .on_if(can_check, Action::Check(scene.with(Control::Checked, 1)));
         let next = Essay::ALL.map(|essay| {
             element("button", "")
-                .attribute("data-another", essay.id())
-                .child(Node::prose(essay, keys::ESSAY_CONTROL_SEED, self.language))
+                .with_attribute("data-another", essay.id())
+                .with_child(Node::prose(essay, keys::ESSAY_CONTROL_SEED, self.language))
                 .on(Action::NextExercise(essay))
         });
         let mut facts = facts! { solved = score.solved, tried = score.tried, levels = LEVELS };
@@ -83,16 +83,20 @@ impl Drawing<'_> {
             facts.extend(facts! { level = scene.value(Control::Level) });
         }
         element("div", "questions predictions")
-            .children(
+            .with_children(
                 predictions
                     .iter()
                     .map(|prediction| self.prediction(prediction)),
             )
-            .child(element("div", "figure-buttons").child(check).children(next))
-            .child(
+            .with_child(
+                element("div", "figure-buttons")
+                    .with_child(check)
+                    .with_children(next),
+            )
+            .with_child(
                 element("p", "")
-                    .attribute("id", "score")
-                    .child(self.sentence(keys::ESSAY_EXERCISE_SCORE, facts)),
+                    .with_attribute("id", "score")
+                    .with_child(self.sentence(keys::ESSAY_EXERCISE_SCORE, facts)),
             )
     }
 
@@ -112,23 +116,23 @@ impl Drawing<'_> {
                     .text(&format!("essay.{}.title", section.id))
                     .to_string();
                 element("a", "reread")
-                    .text(self.sentence(keys::ESSAY_EXERCISE_REREAD, facts! { title = title }))
+                    .with_text(self.sentence(keys::ESSAY_EXERCISE_REREAD, facts! { title = title }))
                     .leading_to(
                         Route::to_course(CourseRoute::at(&Scene::opening(section))),
                         self.scene,
                     )
             });
         let verdict = Node::from(" ")
-            .child(self.verdict(is_right, name(prediction.answer).to_string()))
-            .child(" ")
-            .child(reread);
+            .with_child(self.verdict(is_right, name(prediction.answer).to_string()))
+            .with_child(" ")
+            .with_child(reread);
         let ask = element("p", "")
-            .attribute("aria-live", "polite")
-            .child(self.name(prediction.control))
-            .child(self.scene.is_on(Control::Checked).then_some(verdict));
+            .with_attribute("aria-live", "polite")
+            .with_child(self.name(prediction.control))
+            .with_child(self.scene.is_on(Control::Checked).then_some(verdict));
         let choices = (1..).zip((0..=prediction.last).map(name));
         element("div", "")
-            .child(ask)
-            .child(self.choices(prediction.control, choices))
+            .with_child(ask)
+            .with_child(self.choices(prediction.control, choices))
     }
 }

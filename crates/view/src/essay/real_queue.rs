@@ -12,32 +12,32 @@ pub fn real_queue(group: &GroupProgress, is_answered: bool, language: Language) 
     let (committed, end) = (group.consumer_offset?, group.broker_offset?);
     let resumes = group.next.offset.filter(|offset| *offset >= committed)?;
     let run = |from: i64, to: i64, look: &str, key| {
-        let offsets = element("small", "").text(format!("{from}–{}", to.saturating_sub(1)));
+        let offsets = element("small", "").with_text(format!("{from}–{}", to.saturating_sub(1)));
         let count = language.sentence(key, &facts! { n = to.abs_diff(from) });
         (from < to).then(|| {
             element("span", &format!("cell of-pay look-{look}"))
-                .child(offsets)
-                .child(count)
+                .with_child(offsets)
+                .with_child(count)
         })
     };
     let consumed =
-        || Node::default().child(run(0, committed, "trusted", keys::LESSON_QUEUE_CONSUMED));
+        || Node::default().with_child(run(0, committed, "trusted", keys::LESSON_QUEUE_CONSUMED));
     let resuming_at = |offset, name: &str| {
         let runs = consumed()
-            .child(run(
+            .with_child(run(
                 committed,
                 offset,
                 "rejected",
                 keys::LESSON_QUEUE_MISSED,
             ))
-            .child(run(offset, end, "stored", keys::LESSON_QUEUE_RECEIVED));
+            .with_child(run(offset, end, "stored", keys::LESSON_QUEUE_RECEIVED));
         row("runs", name, runs)
     };
     let rows = if !is_answered {
         vec![row(
             "runs",
             "",
-            consumed().child(run(committed, end, "cached", keys::LESSON_QUEUE_UNREAD)),
+            consumed().with_child(run(committed, end, "cached", keys::LESSON_QUEUE_UNREAD)),
         )]
     } else if group.is_clients_own {
         vec![
@@ -53,8 +53,8 @@ pub fn real_queue(group: &GroupProgress, is_answered: bool, language: Language) 
     );
     Some(
         element("figure", "figure")
-            .attribute("id", "lesson-queue")
-            .child(element("p", "").child(name))
-            .children(rows),
+            .with_attribute("id", "lesson-queue")
+            .with_child(element("p", "").with_child(name))
+            .with_children(rows),
     )
 }

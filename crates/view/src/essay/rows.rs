@@ -29,12 +29,12 @@ impl Drawing<'_> {
         let plates = |key, cells| row("plates", self.text(key), cells);
         let has_producer = tells(Topic::Dispatch) || tells(Topic::Replicas);
         element("div", &format!("rows columns-{}", self.columns()))
-            .children(has_producer.then(|| plates(keys::ESSAY_ROW_PRODUCER, self.producer())))
-            .children(
+            .with_children(has_producer.then(|| plates(keys::ESSAY_ROW_PRODUCER, self.producer())))
+            .with_children(
                 tells(Topic::Retention).then(|| plates(keys::ESSAY_ROW_USAGE, self.disk_usage())),
             )
-            .children(rows.iter().map(|row| self.row(*row)))
-            .children(
+            .with_children(rows.iter().map(|row| self.row(*row)))
+            .with_children(
                 tells(Topic::Broadcast)
                     .then(|| plates(keys::ESSAY_ROW_CONTAINER, self.offset_file())),
             )
@@ -126,10 +126,10 @@ impl Drawing<'_> {
             keys::ESSAY_MARKER
         };
         // The prediction depends on the version.
-        let version = element("b", "").child(self.version_name(self.scene.version()));
+        let version = element("b", "").with_child(self.version_name(self.scene.version()));
         Node::default()
-            .child(element("span", "plate").child(self.text(key)))
-            .child(self.scene.section.is_exercise().then_some(version))
+            .with_child(element("span", "plate").with_child(self.text(key)))
+            .with_child(self.scene.section.is_exercise().then_some(version))
     }
 
     fn slider(&self, control: Control) -> Node {
@@ -152,47 +152,46 @@ impl Drawing<'_> {
             _ => ("slider of-checkpoint", 1),
         };
         let input = element("input", "")
-            .attribute("type", "range")
-            .attribute("min", range.start())
-            .attribute("max", range.end())
-            .attribute("step", step)
-            .attribute("value", value)
-            .attribute("data-control", control.id())
-            .attribute("aria-label", self.name(control))
-            .attribute("aria-valuetext", &shown)
+            .with_attribute("type", "range")
+            .with_attribute("min", range.start())
+            .with_attribute("max", range.end())
+            .with_attribute("step", step)
+            .with_attribute("value", value)
+            .with_attribute("data-control", control.id())
+            .with_attribute("aria-label", self.name(control))
+            .with_attribute("aria-valuetext", &shown)
             .disabled_if(!self.scene.section.has(control) || self.scene.is_set_by_shutdown(control))
             .on(Action::Slide(self.scene.clone(), control));
         let name = Node::from(self.name(control))
-            .child(" ")
-            .child(element("b", "").text(shown));
+            .with_child(" ")
+            .with_child(element("b", "").with_text(shown));
         row(class, name, input)
     }
 
     fn files(&self) -> Node {
         let has_times = self.has_row(Row::Slider(Control::LogTime));
-        let files = self
-            .figure
-            .files
-            .iter()
-            .zip(&self.frame.files)
-            .map(|(file, look)| {
-                let time = self.sentence(
-                    keys::ESSAY_FILE_TIME,
-                    facts! { time = clock(file.first_time) },
-                );
-                let label = Node::default()
-                    .child(
-                        element("span", "name")
-                            .child(self.sentence(keys::ESSAY_FILE, facts! { file = file.number })),
-                    )
-                    // On a phone, a file with one message has room only for its number.
-                    .child(
-                        (file.messages.len() == 1)
-                            .then(|| element("span", "number").text(file.number)),
-                    )
-                    .child(has_times.then(|| element("small", "").child(time)));
-                self.cell(*look, &format!("span-{}", file.messages.len()), label)
-            });
+        let files =
+            self.figure
+                .files
+                .iter()
+                .zip(&self.frame.files)
+                .map(|(file, look)| {
+                    let time = self.sentence(
+                        keys::ESSAY_FILE_TIME,
+                        facts! { time = clock(file.first_time) },
+                    );
+                    let label = Node::default()
+                        .with_child(element("span", "name").with_child(
+                            self.sentence(keys::ESSAY_FILE, facts! { file = file.number }),
+                        ))
+                        // On a phone, a file with one message has room only for its number.
+                        .with_child(
+                            (file.messages.len() == 1)
+                                .then(|| element("span", "number").with_text(file.number)),
+                        )
+                        .with_child(has_times.then(|| element("small", "").with_child(time)));
+                    self.cell(*look, &format!("span-{}", file.messages.len()), label)
+                });
         files
             .chain(self.time_limit().filter(|_| has_times))
             .collect()
@@ -205,18 +204,18 @@ impl Drawing<'_> {
         let share = f64::from(limit.saturating_sub(first)) / f64::from(last.abs_diff(first));
         let x = format!("{:.1}%", share * 100.0);
         let line = element("line", "")
-            .attribute("x1", &x)
-            .attribute("x2", &x)
-            .attribute("y2", "100%");
+            .with_attribute("x1", &x)
+            .with_attribute("x2", &x)
+            .with_attribute("y2", "100%");
         let label = element("text", "")
-            .attribute("x", &x)
-            .attribute("dx", 5)
-            .attribute("y", "70%");
+            .with_attribute("x", &x)
+            .with_attribute("dx", 5)
+            .with_attribute("y", "70%");
         Some(
             element("svg", "limit")
-                .attribute("aria-hidden", true)
-                .child(line)
-                .child(label.text(clock(limit))),
+                .with_attribute("aria-hidden", true)
+                .with_child(line)
+                .with_child(label.with_text(clock(limit))),
         )
     }
 
@@ -236,7 +235,7 @@ impl Drawing<'_> {
                 "span",
                 &format!("note span-{} {class}", file.messages.len()),
             )
-            .children(key.map(|key| self.text(key).into()))
+            .with_children(key.map(|key| self.text(key).into()))
         });
         notes.collect()
     }
@@ -285,8 +284,10 @@ impl Drawing<'_> {
 
     fn message(&self, message: &Message, look: Look) -> Node {
         let offset =
-            (self.essay() == Essay::Kafka).then(|| element("small", "").text(message.offset));
-        let label = Node::default().child(offset).child(message.stored_body());
+            (self.essay() == Essay::Kafka).then(|| element("small", "").with_text(message.offset));
+        let label = Node::default()
+            .with_child(offset)
+            .with_child(message.stored_body());
         self.cell(look, &colour(message.stream), label)
     }
 
@@ -305,8 +306,8 @@ impl Drawing<'_> {
                 return cell;
             };
             cell.tag = "button";
-            cell.attribute("data-message", index)
-                .attribute("aria-pressed", index == selected)
+            cell.with_attribute("data-message", index)
+                .with_attribute("aria-pressed", index == selected)
                 .on(self.set(Control::Message, index))
         });
         padded(cells, self.columns())
@@ -360,7 +361,7 @@ impl Drawing<'_> {
         row(
             "queue",
             name,
-            padded(own, QUEUE_COLUMNS).child(self.consumer(stream, QUEUE_COLUMNS)),
+            padded(own, QUEUE_COLUMNS).with_child(self.consumer(stream, QUEUE_COLUMNS)),
         )
     }
 
@@ -397,19 +398,19 @@ impl Drawing<'_> {
 
     fn disk_usage(&self) -> Node {
         let [percent, limit] = [self.frame.disk_percent.unwrap_or(0), DISK_LIMIT].map(u32::from);
-        let bar = |class| element("rect", class).attribute("height", "100%");
+        let bar = |class| element("rect", class).with_attribute("height", "100%");
         let gauge = element("svg", "gauge")
-            .attribute("aria-hidden", true)
-            .child(
+            .with_attribute("aria-hidden", true)
+            .with_child(
                 bar(if percent > limit { "fill-lost" } else { "" })
-                    .attribute("width", format!("{percent}%")),
+                    .with_attribute("width", format!("{percent}%")),
             )
-            .child(
+            .with_child(
                 bar("gauge-limit")
-                    .attribute("x", format!("{limit}%"))
-                    .attribute("width", 2),
+                    .with_attribute("x", format!("{limit}%"))
+                    .with_attribute("width", 2),
             );
-        Node::default().child(gauge).child(self.sentence(
+        Node::default().with_child(gauge).with_child(self.sentence(
             keys::ESSAY_USAGE,
             facts! { percent = percent, limit = limit },
         ))
@@ -421,21 +422,21 @@ impl Drawing<'_> {
         } else {
             facts! { offset = self.scene.committed_offset() }
         };
-        element("span", "plate").child(self.sentence(keys::ESSAY_LOCAL_OFFSET, facts))
+        element("span", "plate").with_child(self.sentence(keys::ESSAY_LOCAL_OFFSET, facts))
     }
 
     fn bytes(&self) -> Node {
         let Some(bytes) = &self.figure.bytes else {
-            return element("span", "remark").child(self.text(keys::ESSAY_BYTES_MISSING));
+            return element("span", "remark").with_child(self.text(keys::ESSAY_BYTES_MISSING));
         };
         let letters = (1u32..).zip(bytes.body.chars()).map(|(number, letter)| {
             let is_flipped = self.scene.value(Control::Letter) == number;
             let hint = self.sentence(keys::ESSAY_BYTES_FLIP, facts! { n = number });
             element("button", "letter")
-                .text(letter)
-                .attribute("data-letter", number)
-                .attribute("aria-pressed", is_flipped)
-                .attribute("aria-label", format!("{letter}: {hint}"))
+                .with_text(letter)
+                .with_attribute("data-letter", number)
+                .with_attribute("aria-pressed", is_flipped)
+                .with_attribute("aria-label", format!("{letter}: {hint}"))
                 .on(self.set(Control::Letter, if is_flipped { 0 } else { number }))
         });
         let (class, key) = if bytes.stored_checksum == bytes.computed_checksum {
@@ -448,11 +449,11 @@ impl Drawing<'_> {
             facts! { checksum = bytes.stored_checksum },
         );
         Node::default()
-            .child(element("span", "letters").children(letters))
-            .child(element("span", "plate").child(stored))
-            .child(
+            .with_child(element("span", "letters").with_children(letters))
+            .with_child(element("span", "plate").with_child(stored))
+            .with_child(
                 element("span", class)
-                    .child(self.sentence(key, facts! { checksum = bytes.computed_checksum })),
+                    .with_child(self.sentence(key, facts! { checksum = bytes.computed_checksum })),
             )
     }
 }

@@ -1,5 +1,6 @@
 //! The style sheet and the escaping that the HTML report and its SVG diagram share.
 
+use crate::common::html;
 use std::borrow::Cow;
 use storescope_language::escape::is_control_or_bidi;
 
@@ -8,23 +9,11 @@ pub(super) const STYLE: &str = concat!(include_str!("style.css"), include_str!("
 /// Escapes a text for an element or an attribute. Control and bidirectional characters become the
 /// replacement character.
 pub(super) fn escape_html(text: &str) -> Cow<'_, str> {
-    let special = |c: char| matches!(c, '&' | '<' | '>' | '"' | '\'') || is_control_or_bidi(c);
-    if !text.contains(special) {
-        return Cow::Borrowed(text);
+    if !text.contains(is_control_or_bidi) {
+        return html::escape(text);
     }
-    let mut escaped = String::with_capacity(text.len().saturating_add(16));
-    for c in text.chars() {
-        match c {
-            '&' => escaped.push_str("&amp;"),
-            '<' => escaped.push_str("&lt;"),
-            '>' => escaped.push_str("&gt;"),
-            '"' => escaped.push_str("&quot;"),
-            '\'' => escaped.push_str("&#39;"),
-            c if is_control_or_bidi(c) => escaped.push('\u{fffd}'),
-            c => escaped.push(c),
-        }
-    }
-    Cow::Owned(escaped)
+    let visible = text.replace(is_control_or_bidi, "\u{fffd}");
+    Cow::Owned(html::escape(&visible).into_owned())
 }
 
 #[cfg(test)]

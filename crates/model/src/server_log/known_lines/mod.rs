@@ -25,16 +25,16 @@ use super::search::Fragment;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
-pub(crate) const LAUNCH: &str = include_str!("launch.toml");
-pub(crate) const HOST: &str = include_str!("host.toml");
-pub(crate) const PROCESS: &str = include_str!("process.toml");
-pub(crate) const NETWORK_CAUSES: &str = include_str!("network_causes.toml");
-pub(crate) const NETWORK: &str = include_str!("network.toml");
+pub const LAUNCH: &str = include_str!("launch.toml");
+pub const HOST: &str = include_str!("host.toml");
+pub const PROCESS: &str = include_str!("process.toml");
+pub const NETWORK_CAUSES: &str = include_str!("network_causes.toml");
+pub const NETWORK: &str = include_str!("network.toml");
 
 /// The id of the lines that say that the process was killed from outside.
 pub(super) const KILLED: &str = "killed";
 /// The id of the lines about a settings file that cannot be opened.
-pub(crate) const SETTINGS_MISSING: &str = "settings-missing";
+pub const SETTINGS_MISSING: &str = "settings-missing";
 
 const AND: &str = " && ";
 
@@ -47,7 +47,7 @@ const CONDITIONS: &[(&str, Condition)] = &[
 ];
 
 /// A broker's tables, and the code that they name.
-pub(crate) struct Tables {
+pub struct Tables {
     /// The TOML texts, in order. One of them has the list `terms`.
     pub files: &'static [&'static str],
     /// Each id of a shared line that the broker replaces, with its own id.
@@ -61,7 +61,7 @@ pub(crate) struct Tables {
 }
 
 /// The contents of a broker's tables, ready for searching.
-pub(crate) struct ParsedTables {
+pub struct ParsedTables {
     pub lines: KnownLines,
     pub terms: KnownLines,
 }

@@ -45,7 +45,7 @@ pub fn render_static_element(element: &Element) -> Html {
 /// Renders an SVG element and its children. An element with a command becomes a button if
 /// `interaction` handles commands, and a heading gets the tooltip of a glossary term in its text.
 fn render_element(element: &Element, interaction: DiagramInteraction<'_>) -> Html {
-    let handled_command = element.command.clone().zip(interaction.on_command);
+    let handled_command = element.action.clone().zip(interaction.on_command);
     let is_button = handled_command.is_some();
     let mut tag = match handled_command {
         Some((command, on_command)) => svg_button(&on_command.reform(move |()| command.clone())),
