@@ -7,6 +7,9 @@
 //! | `leader-epoch-checkpoint` | epoch startOffset |
 //! | `partition.metadata` | `version: 0`, `topic_id: …` in base64 |
 
+use super::schema::uuid_text;
+use base64::engine::general_purpose::{GeneralPurpose, NO_PAD};
+use base64::{Engine, alphabet::URL_SAFE};
 use std::fmt::Display;
 use storescope_bytes::decode::java;
 
@@ -199,7 +202,7 @@ pub fn topic_id(
     }
     match decode_uuid(value_on_line(&lines, ID_LINE)?) {
         Some(ZERO_UUID) => Err(Text(TextFileError::Line(ID_LINE))),
-        Some(uuid) => Ok(encode_uuid(uuid)),
+        Some(uuid) => Ok(uuid_text(uuid)),
         None => Err(Id),
     }
 }
@@ -244,41 +247,14 @@ fn split_key_value(line: &str) -> Vec<&str> {
     parts
 }
 
-const ALPHABET: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-
 /// Decodes an id as `Uuid.fromString` does: URL-safe base64, with or without padding.
 pub(crate) fn decode_uuid(text: &str) -> Option<[u8; 16]> {
     // Sixteen bytes take 22 digits, so the only valid padding is two characters.
     let digits = text.strip_suffix("==").unwrap_or(text);
-    let (last_digit, leading_digits) = digits.as_bytes().split_last()?;
-    if leading_digits.len() != 21 {
-        return None;
-    }
-    let value_of =
-        |digit: &u8| u128::try_from(ALPHABET.iter().position(|known| known == digit)?).ok();
-    let mut uuid = 0u128;
-    for digit in leading_digits {
-        uuid = (uuid << 6) | value_of(digit)?;
-    }
-    // The last digit holds the remaining two bits. Java ignores its other four.
-    uuid = (uuid << 2) | (value_of(last_digit)? >> 4);
-    Some(uuid.to_be_bytes())
-}
-
-fn encode_uuid(bytes: [u8; 16]) -> String {
-    let number = u128::from_be_bytes(bytes);
-    (0..22u32)
-        .map(|at| {
-            let shift = 122u32.checked_sub(at.saturating_mul(6));
-            let six = match shift {
-                Some(shift) => number.checked_shr(shift),
-                // The last base64 character holds only the remaining two of the id's 128 bits.
-                None => number.checked_shl(4),
-            };
-            let index = usize::try_from(six.unwrap_or(0) & 0x3f).unwrap_or(0);
-            char::from(ALPHABET.get(index).copied().unwrap_or(b'A'))
-        })
-        .collect()
+    // Java ignores the four unused bits of the last digit.
+    let config = NO_PAD.with_decode_allow_trailing_bits(true);
+    let bytes = GeneralPurpose::new(&URL_SAFE, config).decode(digits).ok()?;
+    bytes.try_into().ok()
 }
 
 #[cfg(test)]

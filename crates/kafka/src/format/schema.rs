@@ -9,6 +9,7 @@
 //! Each message type has its own first flexible version (see [`Version`]). The schemas themselves
 //! are in the modules of their records.
 
+use base64::{Engine, prelude::BASE64_URL_SAFE_NO_PAD};
 use storescope_bytes::decode::num::u64_of;
 use storescope_bytes::decode::{Cursor, CursorError, Value};
 
@@ -246,20 +247,7 @@ fn read_tagged_fields(
 
 /// Formats an id as Kafka does: URL-safe base64 without padding.
 pub(crate) fn uuid_text(uuid: [u8; 16]) -> String {
-    const DIGITS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-    let bits128 = u128::from_be_bytes(uuid);
-    // 22 digits hold 132 bits, so the last digit is padded with four zero bits.
-    (0..22u32)
-        .map(|no| {
-            let lowest = 122i64.saturating_sub(i64::from(no).saturating_mul(6));
-            let bits = match u32::try_from(lowest) {
-                Ok(shift) => bits128.checked_shr(shift).unwrap_or(0),
-                Err(_) => bits128.checked_shl(4).unwrap_or(0),
-            };
-            let digit = usize::try_from(bits & 0x3f).unwrap_or(0);
-            DIGITS.get(digit).copied().map_or('?', char::from)
-        })
-        .collect()
+    BASE64_URL_SAFE_NO_PAD.encode(uuid)
 }
 
 /// Returns the member with this name.
