@@ -75,10 +75,11 @@ fn every_form_of_a_log_gives_the_result_of_the_plain_log() {
         let plain = verdict(&explain_path(&log));
         for form in &forms {
             let file = files_in(&form.join(log.file_name().unwrap())).remove(0);
-            if form.ends_with("bz2") {
+            let refusals = [("bz2", "bzip2"), ("utf16_no_bom", "UTF-16")];
+            if let Some((_, cause)) = refusals.iter().find(|(name, _)| form.ends_with(name)) {
                 let output = run(&["explain", file.to_str().unwrap()], b"");
                 assert_eq!(output.status.code(), Some(3));
-                assert!(String::from_utf8_lossy(&output.stderr).contains("bzip2"));
+                assert!(String::from_utf8_lossy(&output.stderr).contains(cause));
             } else {
                 assert_eq!(verdict(&explain_path(&file)), plain, "{file:?}");
             }
