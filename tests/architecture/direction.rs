@@ -316,7 +316,6 @@ fn the_command_line_opens_and_analyses_a_store_only_through_analysis() {
     assert_absent(&["src/bin/storescope"], &[], &engines);
     // These read a settings file, a version, a log, recorded errors or the names in a folder.
     let without_a_store = [
-        "src/bin/storescope/args.rs",
         "src/bin/storescope/broker_version.rs",
         "src/bin/storescope/commands/explain.rs",
         "src/bin/storescope/commands/guard/target.rs",

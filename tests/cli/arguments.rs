@@ -122,15 +122,70 @@ fn a_configuration_file_applies_to_both_sides_unless_it_follows_with() {
 }
 
 #[test]
+fn a_command_refuses_the_options_of_other_commands() {
+    let store = OnDisk::of(DAMAGED);
+    for (command, option) in [
+        ("losses", "--sh"),
+        ("recover", "--force"),
+        ("recover", "--with"),
+        ("recover", "--reader"),
+        ("dump", "--quick"),
+        ("guard", "--json"),
+    ] {
+        let output = storescope(&[command, store.path(), option]);
+        assert_eq!((exit_status(&output), out(&output)), (3, String::new()));
+        assert!(err(&output).contains(&format!("'{option}'")), "{output:?}");
+    }
+}
+
+#[test]
+fn every_command_takes_a_time_and_a_language() {
+    let commands = "recover explain losses replicas offsets check dump compare open plan repair \
+                    export guard summary report capsule";
+    for command in commands.split(' ') {
+        let output = storescope(&[command, "--language", "zh", "--at", "never"]);
+        assert!(err(&output).contains("--at takes"), "{output:?}");
+    }
+}
+
+#[test]
+fn the_edits_of_a_comparison_keep_their_order_and_need_with() {
+    let store = OnDisk::of(DAMAGED);
+    let edits = [
+        "--create",
+        "first",
+        "--delete",
+        "checkpoint",
+        "--create",
+        "last",
+    ];
+    let call = [
+        &["compare", "--with"][..],
+        &edits,
+        &[store.path(), "--json"],
+    ]
+    .concat();
+    let answer = json(&storescope(&call));
+    let applied = answer["right"]["options"]["edits"].as_array().unwrap();
+    let paths: Vec<_> = applied.iter().map(|edit| &edit["path"]).collect();
+    assert_eq!(paths, ["first", "checkpoint", "last"]);
+    let early = storescope(&["compare", store.path(), "--delete", "abort", "--with"]);
+    assert!(err(&early).contains("after --with"), "{early:?}");
+}
+
+#[test]
 fn an_ignored_option_or_setting_is_noted_and_changes_nothing() {
     let store = OnDisk::of(DAMAGED);
     let plain = storescope(&["losses", store.path(), "--csv"]);
-    let with = storescope(&["losses", store.path(), "--csv", "--sh"]);
+    let with = storescope(&["losses", store.path(), "--csv", "--plan", "1"]);
     assert_eq!(
         (exit_status(&with), out(&with)),
         (exit_status(&plain), out(&plain))
     );
-    assert_eq!(err(&with), "note: losses ignores --sh\n");
+    assert_eq!(
+        err(&with),
+        "note: --plan has no effect without --after-repair\n"
+    );
     for command in ["recover", "losses", "plan", "offsets", "check"] {
         let output = storescope(&[command, store.path(), "--set", "checkCrcOnRecover=false"]);
         assert!(

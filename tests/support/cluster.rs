@@ -114,9 +114,11 @@ impl Cluster {
             .current_dir(&self.scratch.store)
             .args(call.split(' '))
             .args(nodes);
-        command
-            .args(fixtures::disk::USAGE_OPTION)
-            .args(&self.scratch.options);
+        // `explain` reads no store.
+        if !call.starts_with("explain") {
+            command.args(fixtures::disk::USAGE_OPTION);
+        }
+        command.args(&self.scratch.options);
         command
     }
 

@@ -10,17 +10,19 @@ use storescope_view::report::Format;
 
 /// The capsule's file, and those for the real names behind its aliases.
 pub struct CapsuleFiles {
-    capsule: OutputFile,
+    pub capsule: OutputFile,
+    /// The capsule is private exactly if it is not redacted.
+    pub rules: OutputRules,
     names: Vec<OutputFile>,
 }
 
 impl CapsuleFiles {
-    pub fn admit(rules: &OutputRules, stores: &[PathBuf], output: &Path) -> Result<Self, String> {
+    pub fn admit(rules: OutputRules, stores: &[PathBuf], output: &Path) -> Result<Self, String> {
         let capsule = rules.admit(stores, output)?;
         let mut names = Vec::new();
         let is_redacted = !rules.is_private;
         if is_redacted {
-            let mut rules = rules_for_names(rules);
+            let mut rules = rules_for_names(&rules);
             let (shared, own) = (names_file_path(output), displaced_names_path(output));
             if own.exists() {
                 names.push(rules.admit(stores, &own)?);
@@ -32,7 +34,11 @@ impl CapsuleFiles {
             }
             names.push(rules.admit(stores, &shared)?);
         }
-        Ok(Self { capsule, names })
+        Ok(Self {
+            capsule,
+            rules,
+            names,
+        })
     }
 
     /// Writes the capsule, embedded in `page` if there is one, and the real names if any were

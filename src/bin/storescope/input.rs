@@ -1,6 +1,6 @@
 //! Opens the store that the arguments name, and reports problems with that input.
 
-use super::args::{Args, Command};
+use super::args::CommonArgs;
 use super::failed_reads;
 use super::marks::Mark;
 use super::paths::is_stream;
@@ -39,42 +39,50 @@ pub fn list_files(paths: &[PathBuf]) -> Result<Store, String> {
         .map_err(|error| error.to_string())
 }
 
-/// Opens the store that the arguments name, for the analysis that their command needs. The settings
-/// of its configuration file are added to the arguments.
-pub fn open_for_command(args: &mut Args) -> Result<Analysis, String> {
-    open_with_other_nodes(args).map(|(analysis, _)| analysis)
+/// Opens the store of a command that reads one, with any replicas that the arguments name.
+pub fn open_store(args: &mut CommonArgs) -> Result<Analysis, String> {
+    let (analysis, _) = open_with_other_nodes(args)?;
+    if !args.json && is_summary(args, &analysis) {
+        return Err(format!(
+            "{} is the summary of a node, and not its store; compare it with the other nodes by `storescope replicas`",
+            args.path.display()
+        ));
+    }
+    note_unfinished_repair(args, &analysis);
+    Ok(analysis.reporting_unfinished_repair())
 }
 
-/// Like [`open_for_command`]. If the command can repair from other nodes, it attaches those that
-/// the arguments name, and also returns them.
-pub fn open_with_other_nodes(args: &mut Args) -> Result<(Analysis, OtherNodes), String> {
-    let analysis = open_first(args)?.with_scope(args.assessment_scope());
-    let others = if args.chooses_plan() {
-        OtherNodes::open(args)?
-    } else {
-        OtherNodes::default()
-    };
+/// Opens the first store of the arguments, for the analysis that their command needs. The settings
+/// of its configuration file are added to the arguments.
+pub fn open_for_command(args: &mut CommonArgs) -> Result<Analysis, String> {
+    let analysis = open_first(args)?;
+    prepare(args, analysis, &OtherNodes::default())
+}
+
+/// Like [`open_for_command`], but attaches the other stores as replicas, and also returns them.
+pub fn open_with_other_nodes(args: &mut CommonArgs) -> Result<(Analysis, OtherNodes), String> {
+    let (analysis, others) = (open_first(args)?, OtherNodes::open(args)?);
+    Ok((prepare(args, analysis, &others)?, others))
+}
+
+fn prepare(
+    args: &mut CommonArgs,
+    analysis: Analysis,
+    others: &OtherNodes,
+) -> Result<Analysis, String> {
+    let analysis = analysis.with_scope(args.assessment_scope());
     let analysis = others.attach_to(analysis, args.language)?;
     args.options.clone_from(analysis.options());
     let analysis = analysis.with_options(&args.startup_options());
-    let analysis = analysis.with_state(args.command == Command::Recover && args.includes_state);
-    // Evidence is passed on to others, so its commands have no paths of this host.
-    let is_for_operator = [
-        Command::Recover,
-        Command::Check,
-        Command::Plan,
-        Command::Repair,
-    ]
-    .contains(&args.command);
-    if !is_for_operator {
-        return Ok((analysis, others));
+    if !args.needs.local_commands {
+        return Ok(analysis);
     }
     let invocation = invocation(args, analysis.opened());
-    Ok((analysis.with_invocation(invocation), others))
+    Ok(analysis.with_invocation(invocation))
 }
 
 /// Returns how a suggested command names the store of `args`.
-pub fn invocation(args: &Args, opened: &OpenedStore) -> Invocation {
+pub fn invocation(args: &CommonArgs, opened: &OpenedStore) -> Invocation {
     // A pipe cannot be read a second time, and a capsule is not the store.
     let name = |path: &PathBuf| match is_stream(path) || opened.capsule.is_some() {
         true => Invocation::PLACEHOLDER.to_owned(),
@@ -92,8 +100,8 @@ pub fn invocation(args: &Args, opened: &OpenedStore) -> Invocation {
         is_named_by_settings: names_the_store(&args.store_options, &args.paths),
         may_gain_directories: has_misplaced_log(opened)
             || (args.host.as_ref()).is_some_and(|host| host.paths().len() > args.paths.len()),
-        is_full: args.is_full,
-        is_quick: args.is_quick,
+        is_full: args.depth.full,
+        is_quick: args.depth.quick,
         is_archived: opened.capsule.is_none() && args.paths.iter().all(|path| path.is_file()),
         undo_file: undo_path::for_store(args),
         ..Invocation::default()
@@ -101,7 +109,7 @@ pub fn invocation(args: &Args, opened: &OpenedStore) -> Invocation {
 }
 
 /// Returns true if the input has no store, but what `storescope summary` has written.
-pub fn is_summary(args: &Args, analysis: &Analysis) -> bool {
+fn is_summary(args: &CommonArgs, analysis: &Analysis) -> bool {
     let opened = analysis.opened();
     opened.stores.is_empty()
         && opened.capsule.is_none()
@@ -121,7 +129,7 @@ pub struct OtherNodes(pub Vec<(String, Analysis)>);
 
 impl OtherNodes {
     /// Opens the other nodes that the arguments name.
-    pub fn open(args: &Args) -> Result<Self, String> {
+    pub fn open(args: &CommonArgs) -> Result<Self, String> {
         let mut nodes = Vec::new();
         for paths in &args.other_stores {
             let name = paths[0].display().to_string();
@@ -160,7 +168,7 @@ pub fn open(paths: &[PathBuf], options: &RecoveryOptions) -> Result<Analysis, St
 }
 
 /// Like [`open`], for the first store of the arguments, which may be on its broker's host.
-pub fn open_first(args: &Args) -> Result<Analysis, String> {
+pub fn open_first(args: &CommonArgs) -> Result<Analysis, String> {
     let (paths, host) = (&args.paths, args.host.as_ref());
     if host.is_none() {
         return open(paths, &args.options);
@@ -215,7 +223,7 @@ pub fn report_unreadable(opened: &OpenedStore) {
 }
 
 /// Notes that the files are those of an unfinished repair, which `guard` holds.
-pub fn note_unfinished_repair(args: &Args, analysis: &Analysis) {
+pub fn note_unfinished_repair(args: &CommonArgs, analysis: &Analysis) {
     if let Some(mark) = Mark::of_store(analysis.store()) {
         let texts = [mark.ways_out(), mark.last_resort()];
         queue_note(
@@ -228,7 +236,7 @@ pub fn note_unfinished_repair(args: &Args, analysis: &Analysis) {
 
 /// Notes input that has no effect, such as a mistyped `--set` key or an unreadable file that the
 /// broker does not use, and the host's limits that the store may exceed.
-pub fn note_ignored_input(args: &Args, outcome: &Outcome) {
+pub fn note_ignored_input(args: &CommonArgs, outcome: &Outcome) {
     let findings = outcome.findings.iter();
 
     for finding in findings.filter(|finding| finding.is(FindingRole::InputNote)) {

@@ -1,7 +1,6 @@
 //! Where a node is, and the options that say how to reach it.
 
-use crate::flags;
-use crate::guard_options::parse_timeout;
+use crate::values::parse_timeout;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -69,6 +68,35 @@ impl Address {
     }
 }
 
+/// How to reach the nodes, and which are gone.
+#[derive(clap::Args)]
+pub struct ConnectionOptions {
+    /// The node with this ID will never return with its data; can be repeated
+    #[arg(long, value_name = "ID")]
+    gone: Vec<String>,
+    /// The command that reaches a host, with {} for HOST [default: ssh {}]
+    #[arg(long, value_name = "COMMAND")]
+    rsh: Option<String>,
+    /// Where storescope is on the hosts [default: storescope]
+    #[arg(long, value_name = "PATH", hide_short_help = true)]
+    remote_program: Option<String>,
+    /// The time limit for a silent host [default: 30]
+    #[arg(long, value_name = "SECONDS", hide_short_help = true)]
+    timeout: Option<String>,
+}
+
+impl ConnectionOptions {
+    /// Returns the given options that say how to reach a host, with their values.
+    pub fn for_hosts(&self) -> impl Iterator<Item = (&'static str, &String)> {
+        let options = [
+            ("--rsh", &self.rsh),
+            ("--remote-program", &self.remote_program),
+            ("--timeout", &self.timeout),
+        ];
+        (options.into_iter()).filter_map(|(name, value)| Some((name, value.as_ref()?)))
+    }
+}
+
 /// The nodes of `replicas` or `repair --all-nodes`, and how to reach them.
 #[derive(Clone, Default)]
 pub struct NodeOptions {
@@ -84,43 +112,34 @@ pub struct NodeOptions {
 }
 
 impl NodeOptions {
-    /// `values_of` returns every value that an option was given, in order.
-    pub fn parse<'a>(
-        paths: &[PathBuf],
-        values_of: impl Fn(&'static str) -> Vec<&'a str>,
-    ) -> Result<Self, String> {
-        let value_of = |name| values_of(name).pop();
-        let ids = values_of(flags::GONE)
-            .into_iter()
-            .flat_map(|ids| ids.split(','));
+    pub fn new(paths: &[PathBuf], options: &ConnectionOptions) -> Result<Self, String> {
+        let ids = options.gone.iter().flat_map(|ids| ids.split(','));
         let gone: BTreeSet<_> = ids.map(|id| id.trim().to_owned()).collect();
         if gone.contains("") {
             return Err("--gone takes the ID of a node, such as 3".to_owned());
         }
-        let shell = value_of(flags::RSH).unwrap_or("ssh");
+        let shell = options.rsh.as_deref().unwrap_or("ssh");
         let words = shlex::split(shell).filter(|words| !words.is_empty());
         let mut remote_shell = words
             .ok_or_else(|| format!("--rsh takes a command such as 'ssh {{}}', and got {shell}"))?;
         if !shell.contains(HOST_PLACEHOLDER) {
             remote_shell.push(HOST_PLACEHOLDER.to_owned());
         }
-        let names = [flags::RSH, flags::REMOTE_PROGRAM, flags::TIMEOUT].into_iter();
+        let typed = options
+            .for_hosts()
+            .chain(gone.iter().map(|id| ("--gone", id)));
         Ok(Self {
             addresses: paths
                 .iter()
                 .map(|path| Address::parse(path))
                 .collect::<Result<_, _>>()?,
-            timeout: value_of(flags::TIMEOUT).map_or(Ok(DEFAULT_TIMEOUT), parse_timeout)?,
-            typed: names
-                .filter_map(|name| Some((format!("--{name}"), value_of(name)?.to_owned())))
-                .chain(
-                    gone.iter()
-                        .map(|id| (format!("--{}", flags::GONE), id.clone())),
-                )
+            timeout: (options.timeout.as_deref()).map_or(Ok(DEFAULT_TIMEOUT), parse_timeout)?,
+            typed: typed
+                .map(|(name, value)| (name.to_owned(), value.clone()))
                 .collect(),
             gone,
             remote_shell,
-            remote_program: value_of(flags::REMOTE_PROGRAM)
+            remote_program: (options.remote_program.as_deref())
                 .unwrap_or("storescope")
                 .to_owned(),
         })

@@ -90,6 +90,10 @@ impl OutputFile {
         }
     }
 
+    pub fn path(&self) -> &Path {
+        &self.path
+    }
+
     pub fn is_null_device(&self) -> bool {
         self.path == Path::new(NULL_DEVICE)
     }

@@ -1,80 +1,60 @@
-//! Reads `-o` and `--force`, and checks every file that the command will write before it reads the
-//! store.
+//! The options `-o` and `--force`. The file is checked before the store is read.
 
-use crate::companion_files::{CapsuleFiles, picture_path};
-use crate::flags;
-use crate::grammar::Command;
+use crate::args::CommonArgs;
 use crate::output_file::{NULL_DEVICE, OutputFile, OutputRules};
-use crate::values::parse_language;
-use std::path::{Path, PathBuf};
-use storescope_bytes::store::host::Host;
-use storescope_engine::analysis::{displaced_names_path, names_file_path};
-use storescope_language::Language;
+use std::path::PathBuf;
 
-/// Where a command writes its result.
-pub struct OutputOptions {
-    /// The path that `-o` names.
+/// The file for a result that can be computed again.
+#[derive(clap::Args)]
+pub struct OutputOption {
+    /// Write to this file, which must be outside the store
+    #[arg(id = "output", short, long, value_name = "FILE")]
     pub path: Option<PathBuf>,
-    /// The file that replaces standard output. `report` and `capsule` open their own files.
-    pub file: Option<OutputFile>,
-    pub rules: OutputRules,
 }
 
-impl OutputOptions {
-    /// `values` returns the value of each use of an option.
-    pub fn parse<'a>(
-        command: Command,
-        output: Option<&str>,
-        values: impl Fn(&str) -> Vec<&'a str>,
-        stores: &[PathBuf],
-        host: Option<&Host>,
-    ) -> Result<Self, String> {
-        use Command::{Capsule, Export, Losses, Report};
-        let has = |option| !values(option).is_empty();
-        let is_redacted = matches!(command, Report | Capsule) && !has(flags::NO_REDACT);
-        let rules = OutputRules {
-            inputs: input_files(&values, stores, host),
-            keeps_content: matches!(command, Losses | Export | Report | Capsule)
-                && !has(flags::FORCE),
-            is_private: !is_redacted,
-            language: (values(flags::LANGUAGE).pop()).map_or(Language::English, parse_language),
-        };
-        let (path, file) = match (command, output) {
-            (Capsule, Some(path)) => {
-                CapsuleFiles::admit(&rules, stores, path.as_ref())?;
-                (output, None)
-            }
-            (Report, Some(path)) => {
-                for path in [path.into()].into_iter().chain(picture_path(path.as_ref())) {
-                    rules.admit(stores, &path)?;
-                }
-                (output, None)
-            }
-            (_, None | Some("-" | "/dev/stdout")) => (None, None),
-            (_, Some(NULL_DEVICE)) => (output, Some(OutputFile::null_device())),
-            (_, Some(path)) => (output, Some(rules.admit(stores, path.as_ref())?)),
-        };
-        let path = path.map(PathBuf::from);
-        Ok(Self { path, file, rules })
+impl OutputOption {
+    /// Returns the file that replaces standard output, if there is one.
+    pub fn admit(&self, args: &CommonArgs) -> Result<Option<OutputFile>, String> {
+        self.admit_under(&args.output_rules(), args)
     }
-}
 
-/// Returns the files that the command may read although they are outside its stores.
-fn input_files<'a>(
-    values: impl Fn(&str) -> Vec<&'a str>,
-    stores: &[PathBuf],
-    host: Option<&Host>,
-) -> Vec<PathBuf> {
-    let named = [flags::CONF, flags::WORDS, flags::EXCEPT].map(values);
-    let mut files: Vec<_> = named.into_iter().flatten().map(PathBuf::from).collect();
-    files.extend(host.iter().flat_map(|host| &host.logs).map(PathBuf::from));
-    for store in stores {
-        let extension = store.extension().unwrap_or_default();
-        if extension == "zip" || extension == "html" {
-            files.extend([names_file_path(store), displaced_names_path(store)]);
-        } else if store == Path::new("-") {
-            files.push("/dev/stdin".into());
+    fn admit_under(
+        &self,
+        rules: &OutputRules,
+        args: &CommonArgs,
+    ) -> Result<Option<OutputFile>, String> {
+        let Some(path) = &self.path else {
+            return Ok(None);
+        };
+        match path.to_str() {
+            Some("-" | "/dev/stdout") => Ok(None),
+            Some(NULL_DEVICE) => Ok(Some(OutputFile::null_device())),
+            _ => rules.admit(&args.local_paths(), path).map(Some),
         }
     }
-    files
+}
+
+/// The file for a result that may be the only record of a loss.
+#[derive(clap::Args)]
+pub struct KeptOutputOption {
+    #[command(flatten)]
+    pub file: OutputOption,
+    /// With -o: replace a file that is not empty
+    #[arg(long, hide_short_help = true)]
+    force: bool,
+}
+
+impl KeptOutputOption {
+    /// Returns the file that replaces standard output, if there is one.
+    pub fn admit(&self, args: &CommonArgs) -> Result<Option<OutputFile>, String> {
+        self.file.admit_under(&self.rules(args, true), args)
+    }
+
+    pub fn rules(&self, args: &CommonArgs, is_private: bool) -> OutputRules {
+        OutputRules {
+            keeps_content: !self.force,
+            is_private,
+            ..args.output_rules()
+        }
+    }
 }

@@ -1,35 +1,48 @@
 //! Sorts the paths on the command line into stores. Several directories of one broker are one
 //! store.
 
-use super::grammar::Command;
 use std::fs;
 use std::path::{Path, PathBuf};
 use storescope_bytes::store::disk;
 use storescope_bytes::store::host::Host;
 use storescope_engine::input::{DirectoryIdentity, DirectoryRelation};
 
-/// Returns the paths of each store, in the order of the arguments. `has_second_startup` is true if
-/// `--with` was given. The directories of `host` belong together even if one is empty.
+/// What several paths mean to a command.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Grouping {
+    /// They are the directories of one broker.
+    OneStore,
+    /// They are the directories of one broker, and then those of its replicas.
+    StoreAndReplicas,
+    /// They are the directories of any number of brokers.
+    Stores,
+    /// They are the directories of one broker, or one path for each of two.
+    OneOrTwoStores,
+    /// Like `OneOrTwoStores`, but two paths are two stores even if they could be one.
+    Pair,
+    /// Each path is a node.
+    Nodes,
+}
+
+/// Returns the paths of each store, in the order of the arguments. The directories of `host` belong
+/// together even if one is empty.
 pub fn group_into_stores(
-    command: Command,
-    has_second_startup: bool,
+    grouping: Grouping,
     paths: &[PathBuf],
     host: Option<&Host>,
 ) -> Result<Vec<Vec<PathBuf>>, String> {
     let apart = || paths.iter().map(|path| vec![path.clone()]).collect();
     let mut splits = (2..=paths.len()).rev().map(|count| paths.split_at(count));
     let of_host = splits.find(|(own, _)| host.is_some_and(|host| host.is_at(own)));
-    match (command, paths.len()) {
-        (_, ..=1) | (Command::Replicas, _) => Ok(apart()),
-        // `guard` reads its paths only in its child process.
-        (Command::Explain | Command::Guard, _) => Ok(vec![paths.to_vec()]),
+    match (grouping, paths.len()) {
+        (_, ..=1) | (Grouping::Nodes, _) => Ok(apart()),
         _ if let Some((own, [])) = of_host => Ok(vec![own.to_vec()]),
-        (Command::Compare, 2) if !has_second_startup => Ok(apart()),
-        (Command::Plan | Command::Repair | Command::Open, _) => Ok(match of_host {
+        (Grouping::Pair, 2) => Ok(apart()),
+        (Grouping::StoreAndReplicas | Grouping::Stores, _) => Ok(match of_host {
             Some((own, others)) => [vec![own.to_vec()], group_by_broker(others)].concat(),
             None => group_by_broker(paths),
         }),
-        (Command::Compare | Command::Offsets, _) => match group_by_broker(paths) {
+        (Grouping::Pair | Grouping::OneOrTwoStores, _) => match group_by_broker(paths) {
             stores if stores.len() == 1 || paths.len() == 2 => Ok(stores),
             _ => Err(
                 "two nodes are compared by one PATH each; for a node with several directories, give the folder that holds them"

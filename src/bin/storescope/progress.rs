@@ -1,7 +1,7 @@
 //! Shows the progress of long reads on a terminal, in one line that is overwritten and finally
 //! erased.
 
-use super::args::Args;
+use super::args::CommonArgs;
 use std::io::{IsTerminal, Write, stderr};
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::{Duration, Instant};
@@ -31,7 +31,7 @@ pub fn with_read_progress<T>(work: impl FnOnce(&mut dyn FnMut(Progress)) -> T) -
 /// Like [`with_read_progress`], for work that prints its result as it reads. It shows nothing if
 /// the result goes to a terminal, where the progress line would overwrite it.
 pub fn with_streaming_progress<T>(
-    args: &Args,
+    args: &CommonArgs,
     work: impl FnOnce(&mut dyn FnMut(Progress)) -> T,
 ) -> T {
     if args.prints_to_terminal() {

@@ -168,6 +168,13 @@ pub fn queue_note(message: &str) {
     }
 }
 
+/// Notes that `option` has no effect without the `needed` one, if `is_unused`.
+pub fn note_if_unused(is_unused: bool, option: &str, needed: &str) {
+    if is_unused {
+        queue_note(&format!("{option} has no effect without {needed}"));
+    }
+}
+
 /// Removes a queued note that no longer holds.
 pub fn withdraw_note(message: &str) {
     if let Ok(mut notes) = NOTES.lock() {

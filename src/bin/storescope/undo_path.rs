@@ -1,6 +1,6 @@
 //! Chooses the files that the printed commands write, so that they run as printed.
 
-use crate::args::Args;
+use crate::args::CommonArgs;
 use crate::exported_set::is_export;
 use crate::output_file::ensure_outside_stores;
 use std::fs;
@@ -12,14 +12,14 @@ use storescope_view::summary::Invocation;
 const MAX_LEVELS: usize = 16;
 
 /// Returns a new undo file in the current folder, or else in the nearest one outside the store.
-pub fn for_store(args: &Args) -> String {
+pub fn for_store(args: &CommonArgs) -> String {
     let stores = [args.paths.clone(), args.other_stores.concat()].concat();
     unused(args, &stores, "undo", ".zip")
 }
 
 /// Returns a new undo folder. Other hosts cannot be asked for their folders here, so the name then
 /// has the time of the analysis.
-pub fn for_nodes(args: &Args) -> String {
+pub fn for_nodes(args: &CommonArgs) -> String {
     let folder = args.nodes.suggested_undo_folder();
     let is_remote = args.nodes.addresses.iter().any(|node| node.host.is_some());
     match args.startup_options().at.filter(|_| is_remote) {
@@ -64,7 +64,7 @@ fn is_name_of_sent_export(name: &str) -> bool {
     stem.is_some_and(|stem| STEMS.contains(&stem.trim_end_matches(is_number)))
 }
 
-fn unused(args: &Args, stores: &[PathBuf], stem: &str, extension: &str) -> String {
+fn unused(args: &CommonArgs, stores: &[PathBuf], stem: &str, extension: &str) -> String {
     let is_outside = |above: &String| {
         let path = format!("{above}{stem}{extension}");
         ensure_outside_stores(stores, Path::new(&path), args.language).is_ok()

@@ -7,9 +7,22 @@ use jiff::civil::DateTime;
 use jiff::tz::Offset;
 use std::ops::Range;
 use std::str::FromStr;
+use std::time::Duration;
 use storescope_language::{Language, numbers};
 use storescope_model::broker::BrokerUnixUser;
-use storescope_view::report::consequences::AuthorNotes;
+
+/// Lets the value of every option of `command` begin with `-`, as a file's name or a filter can.
+pub fn allow_hyphen_values(command: clap::Command) -> clap::Command {
+    command.mut_args(|arg| {
+        let has_value = !arg.is_positional() && arg.get_action().takes_values();
+        arg.allow_hyphen_values(has_value)
+    })
+}
+
+/// Returns a parser for options that this program has passed on, without a program's name.
+pub fn parser_of_options<T: clap::CommandFactory>() -> clap::Command {
+    allow_hyphen_values(T::command().no_binary_name(true).args_override_self(true))
+}
 
 /// Parses a number greater than zero. `takes` starts the error message, for example "--speed takes
 /// MB/s".
@@ -19,6 +32,16 @@ pub fn parse_positive<N: FromStr + Default + PartialOrd>(
 ) -> Result<N, String> {
     let number = text.parse().ok().filter(|number| *number > N::default());
     number.ok_or_else(|| format!("{takes}, and got {text}"))
+}
+
+pub fn parse_plan_number(text: &str) -> Result<usize, String> {
+    parse_positive("--plan takes a positive number", text)
+}
+
+pub fn parse_timeout(text: &str) -> Result<Duration, String> {
+    let seconds = text.parse().ok().filter(|seconds| *seconds > 0.0);
+    let timeout = seconds.and_then(|seconds| Duration::try_from_secs_f64(seconds).ok());
+    timeout.ok_or_else(|| format!("--timeout takes a positive number of seconds, and got {text}"))
 }
 
 /// Parses the value of `--language`. An unsupported language gives English and a note.
@@ -38,12 +61,6 @@ pub fn parse_user(text: &str) -> Result<BrokerUnixUser, String> {
     text.parse().map_err(|_| {
         format!("--user takes UID or UID:GID, and got {text}; run `id NAME` on the broker's host to find the numbers")
     })
-}
-
-/// Reads the TOML file with the author's notes that `--words` names.
-pub fn read_author_notes(path: &str) -> Result<AuthorNotes, String> {
-    let text = std::fs::read_to_string(path).map_err(|error| format!("{path}: {error}"))?;
-    toml::from_str(&text).map_err(|error| format!("{path}: {error}"))
 }
 
 /// Parses a time into Unix milliseconds. A time without a zone is in UTC, so that a command means

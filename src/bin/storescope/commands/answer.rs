@@ -1,7 +1,7 @@
 //! Lays out the parts that every answer has: the headline, the causes, the question, the numbered
 //! steps and the notes.
 
-use crate::args::Args;
+use crate::args::CommonArgs;
 use crate::wrap;
 use std::iter;
 use storescope_language::{Language, Sentence, keys};
@@ -23,7 +23,7 @@ pub struct Layout {
 }
 
 impl Layout {
-    pub fn new(args: &Args) -> Self {
+    pub fn new(args: &CommonArgs) -> Self {
         let terminal = crate::terminal::terminal_width().filter(|_| args.output.is_none());
         Self {
             language: args.language,

@@ -1,7 +1,7 @@
 //! Prints the answer for a cluster, with what a repair of all nodes adds to it.
 
 use super::answer::Layout;
-use crate::args::Args;
+use crate::args::CommonArgs;
 use crate::node_address::Address;
 use crate::settings_file::is_settings_file;
 use crate::{undo_path, wrap};
@@ -17,7 +17,7 @@ use storescope_view::summary::{DescribedStep, Invocation};
 use textwrap::core::display_width;
 
 pub struct ClusterScreen<'s> {
-    args: &'s Args,
+    args: &'s CommonArgs,
     diagnosis: ClusterDiagnosis<'s>,
     invocation: Invocation,
     is_repaired: bool,
@@ -30,7 +30,7 @@ pub struct ClusterScreen<'s> {
 
 /// Returns how a suggested command names the nodes. A summary or an archive cannot be repaired, so
 /// it has a placeholder.
-pub fn invocation<'n>(args: &Args, names: impl Iterator<Item = &'n str>) -> Invocation {
+pub fn invocation<'n>(args: &CommonArgs, names: impl Iterator<Item = &'n str>) -> Invocation {
     let is_node = |name: &str| {
         let path = Path::new(name);
         path.is_dir()
@@ -55,24 +55,28 @@ pub fn invocation<'n>(args: &Args, names: impl Iterator<Item = &'n str>) -> Invo
             .map(|[option, value]| (option, value))
             .chain(args.nodes.typed.clone())
             .collect(),
-        is_full: args.is_full,
-        is_quick: args.is_quick,
+        is_full: args.depth.full,
+        is_quick: args.depth.quick,
         undo_file: undo_path::for_nodes(args),
         ..Invocation::default()
     })
 }
 
 impl<'s> ClusterScreen<'s> {
-    pub fn new(args: &'s Args, comparison: &'s ReplicaComparison) -> Self {
+    pub fn new(args: &'s CommonArgs, comparison: &'s ReplicaComparison) -> Self {
         Self::with_undo_folder(args, comparison, None)
     }
 
-    pub fn after_repair(args: &'s Args, comparison: &'s ReplicaComparison, folder: &Path) -> Self {
+    pub fn after_repair(
+        args: &'s CommonArgs,
+        comparison: &'s ReplicaComparison,
+        folder: &Path,
+    ) -> Self {
         Self::with_undo_folder(args, comparison, Some(folder))
     }
 
     fn with_undo_folder(
-        args: &'s Args,
+        args: &'s CommonArgs,
         comparison: &'s ReplicaComparison,
         used: Option<&Path>,
     ) -> Self {

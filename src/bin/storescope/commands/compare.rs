@@ -1,17 +1,23 @@
 //! The `compare` command shows two recoveries side by side. For two stores it also compares their
 //! logs.
 
-use crate::args::Args;
-use crate::exit::{attention_status, fail, usage_error};
+use crate::args::CommonArgs;
+use crate::exit::{attention_status, fail};
 use crate::input::{self, report_unreadable};
+use crate::output_options::OutputOption;
+use crate::paths::Grouping;
+use crate::store_options::{StoreArgs, paths_help};
 use crate::terminal::{self, EXIT_FAILED};
+use crate::typed_options::TypedOptions;
 use serde_json::{Value as Json, json};
 use std::process::ExitCode;
+use storescope_bytes::store::StorePath;
 use storescope_engine::Analysis;
+use storescope_model::broker::RecoveryOptions;
 
 use storescope_language::Language;
 use storescope_model::contents::log_pair::LogComparison;
-use storescope_model::edit::Edit;
+use storescope_model::edit::{Edit, HexBytes};
 use storescope_model::result::difference::{OutcomeDifference, difference};
 use storescope_model::result::outcome::{EndKind, Outcome, SCHEMA};
 use storescope_model::{Step, ids};
@@ -19,23 +25,89 @@ use storescope_model::{Step, ids};
 use storescope_view::common::steps;
 use storescope_view::compare::side_by_side::{self, DivergentStep};
 
-/// Recovers both sides and prints their differences.
-pub fn run(args: &Args) -> ExitCode {
-    let analysis = match input::open_first(args) {
-        Ok(analysis) => analysis,
-        Err(error) => return usage_error(&error),
-    };
-    report_unreadable(analysis.opened());
-    if args.right.path.is_none() && args.right.options.is_none() {
-        return usage_error("compare needs another PATH, or --with and other options");
-    }
-    match recover_both_sides(args, &analysis) {
-        Ok(sides) => print_comparison(args, &sides),
-        Err(error) => fail(&error),
+const DETAILS: &str = "\
+Examples:
+  storescope compare /data/store /backup/store
+  storescope compare /data/store --broker 4.9.3 --with --broker 5.3.3
+  storescope compare /data/store --with --delete abort
+
+Exit status: 0 the results and the logs are the same; 1 they differ; 3 a store could not be read, or
+the arguments are wrong.";
+
+/// Compare two stores, or one store under two versions or settings
+#[derive(clap::Args)]
+#[command(override_usage = "storescope compare PATH [PATH]... [OPTIONS]")]
+#[command(after_long_help = DETAILS)]
+#[command(mut_arg("paths", |paths| paths.help(paths_help(", or the store to compare it with"))))]
+pub struct CompareArgs {
+    #[command(flatten)]
+    typed: TypedOptions,
+    /// Print JSON
+    #[arg(long)]
+    json: bool,
+    /// Apply the options after this one to the second startup
+    #[arg(long)]
+    pub with: bool,
+    /// After --with: remove a file or directory, in memory
+    #[arg(long, value_name = "FILE", hide_short_help = true)]
+    delete: Vec<String>,
+    /// After --with: add an empty file, in memory
+    #[arg(long, value_name = "FILE", hide_short_help = true)]
+    create: Vec<String>,
+    #[command(flatten)]
+    output: OutputOption,
+    #[command(flatten)]
+    store: StoreArgs,
+    /// The arguments before `--with`, which describe the first startup. All together describe the
+    /// second.
+    #[arg(skip)]
+    pub before_with: Option<Box<Self>>,
+}
+
+impl CompareArgs {
+    pub fn run(self, language: Language) -> Result<ExitCode, String> {
+        let first = self.before_with.as_deref().unwrap_or(&self);
+        if !first.delete.is_empty() || !first.create.is_empty() {
+            return Err("--delete and --create are for compare, after --with".to_owned());
+        }
+        let mut store = self.store.clone();
+        store.options = first.store.options.clone();
+        let (second, grouping) = if self.with {
+            (Some(self.store.options.clone()), Grouping::OneOrTwoStores)
+        } else {
+            (None, Grouping::Pair)
+        };
+        let (mut args, mut second) = store.resolve_pair(second, grouping, language)?;
+        if let Some(options) = &mut second {
+            options.edits = self.typed.iter().filter_map(edit_of).collect();
+        }
+        args.json = self.json;
+        args.output = self.output.admit(&args)?;
+        let analysis = input::open_first(&args)?;
+        report_unreadable(analysis.opened());
+        if args.other_stores.is_empty() && second.is_none() {
+            return Err("compare needs another PATH, or --with and other options".to_owned());
+        }
+        let second = second.as_ref().unwrap_or(&args.options);
+        Ok(match recover_both_sides(&args, &analysis, second) {
+            Ok(sides) => print_comparison(&args, &sides),
+            Err(error) => fail(&error),
+        })
     }
 }
 
-fn print_comparison(args: &Args, sides: &ComparedSides) -> ExitCode {
+fn edit_of((option, file): (&str, &str)) -> Option<Edit> {
+    match option {
+        "delete" => Some(Edit::delete(StorePath::new(file))),
+        "create" => Some(Edit::Create {
+            path: StorePath::new(file),
+            bytes: HexBytes::default(),
+        }),
+        _ => None,
+    }
+}
+
+fn print_comparison(args: &CommonArgs, sides: &ComparedSides) -> ExitCode {
     let ComparedSides { left, right, logs } = sides;
     let difference = difference(left, right);
     let lines = if args.json {
@@ -73,11 +145,14 @@ struct ComparedSides {
     logs: Option<Vec<LogComparison>>,
 }
 
-fn recover_both_sides(args: &Args, left: &Analysis) -> Result<ComparedSides, String> {
-    let right_options = args.right.options.as_ref().unwrap_or(&args.options);
+fn recover_both_sides(
+    args: &CommonArgs,
+    left: &Analysis,
+    right_options: &RecoveryOptions,
+) -> Result<ComparedSides, String> {
     let left_outcome = recover_side(left)?;
     let mut logs = None;
-    let right = match &args.right.path {
+    let right = match args.other_stores.iter().flatten().next() {
         // An edit can remove the evidence for the guessed version, but the broker stays the same.
         None if right_options.release.is_none() && !right_options.edits.is_empty() => {
             left.with_options(&right_options.pinned_to_version_of(&left_outcome))

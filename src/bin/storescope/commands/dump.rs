@@ -1,19 +1,51 @@
 //! The `dump` command prints the messages of a store.
 
-use crate::args::Args;
+use crate::args::CommonArgs;
 use crate::exit::fail;
-use crate::input::report_unreadable;
+use crate::input::{open_store, report_unreadable};
+use crate::output_options::OutputOption;
+use crate::paths::Grouping;
+use crate::store_options::StoreArgs;
 use crate::terminal::{EXIT_FAILED, queue_note};
 use serde_json::Value;
 use std::process::ExitCode;
 use storescope_bytes::store::find::end_of_data;
 use storescope_bytes::store::{Store, StorePath};
 use storescope_engine::Analysis;
+use storescope_language::Language;
 use storescope_model::ids::dump_markers;
 use storescope_model::{Finding, Severity};
 
+const DETAILS: &str = "\
+Example:
+  storescope dump /data/store | head";
+
+/// Print every message as one line of JSON
+#[derive(clap::Args)]
+#[command(override_usage = "storescope dump PATH... [OPTIONS]")]
+#[command(after_long_help = DETAILS)]
+pub struct DumpArgs {
+    /// Print JSON, as without this option
+    #[arg(long)]
+    json: bool,
+    #[command(flatten)]
+    output: OutputOption,
+    #[command(flatten)]
+    store: StoreArgs,
+}
+
+impl DumpArgs {
+    pub fn run(self, language: Language) -> Result<ExitCode, String> {
+        let mut args = self.store.resolve(Grouping::OneStore, language)?;
+        (args.json, args.is_data) = (self.json, true);
+        args.output = self.output.admit(&args)?;
+        let analysis = open_store(&mut args)?;
+        Ok(print_messages(&args, analysis))
+    }
+}
+
 /// Prints every message of the store as one line of JSON.
-pub fn run(args: &Args, analysis: Analysis) -> ExitCode {
+fn print_messages(args: &CommonArgs, analysis: Analysis) -> ExitCode {
     let opened = analysis.opened();
     report_unreadable(opened);
     let mut output = args.result_writer(0);

@@ -1,17 +1,19 @@
 //! The `explain` command says what a broker's log means, and what to do next.
 
-use crate::args::Args;
+use crate::args::CommonArgs;
 use crate::exit::{attention_status, fail};
+use crate::output_options::OutputOption;
 use crate::progress::with_read_progress;
+use crate::store_options::companion_inputs;
 use crate::terminal::{print_error, queue_note};
-use crate::{input, paths};
+use crate::{broker_version, input, paths, values};
 use std::fs::File;
 use std::io::{self, IsTerminal, Read};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use storescope_bytes::store::{Store, StorePath};
 use storescope_engine::input::{ExplainedInput, SUPPORTED};
-use storescope_language::keys;
+use storescope_language::{Language, keys};
 use storescope_model::Severity;
 use storescope_model::facts;
 use storescope_model::server_log::explain::LogExplanation;
@@ -20,8 +22,54 @@ use storescope_view::explained_log;
 /// The file name that events get for the lines of a pipe.
 const STREAM_NAME: &str = "input.log";
 
+const DETAILS: &str = "\
+Examples:
+  storescope explain logs/server.log
+  kubectl logs --previous kafka-0 | storescope explain -
+
+Exit status: 0 nothing needs attention; 1 something does, or an error is unknown; 3 the text is not
+a broker's log, or the arguments are wrong.";
+
+/// Say what a broker's log or stack trace means, and which files to bring
+#[derive(clap::Args)]
+#[command(override_usage = "storescope explain [FILE]... [OPTIONS]")]
+#[command(after_long_help = DETAILS)]
+#[command(mut_arg("output", |output| output.help("Write to this file")))]
+pub struct ExplainArgs {
+    /// A log, a folder or archive of logs, or - for standard input. All are of the same broker
+    #[arg(value_name = "FILE", default_value = "-")]
+    files: Vec<PathBuf>,
+    /// Print JSON
+    #[arg(long)]
+    json: bool,
+    #[command(flatten)]
+    output: OutputOption,
+    /// The version that wrote the log [default: from the log]
+    #[arg(long, value_name = "VERSION", value_parser = broker_version::normalize)]
+    broker: Option<String>,
+    /// Accepted as by every command, but a log has its own times
+    #[arg(long, value_name = "TIME", hide_short_help = true)]
+    #[arg(value_parser = values::parse_startup_time)]
+    at: Option<i64>,
+}
+
+impl ExplainArgs {
+    pub fn run(self, language: Language) -> Result<ExitCode, String> {
+        let mut args = CommonArgs {
+            other_inputs: companion_inputs(&self.files, None),
+            paths: self.files,
+            json: self.json,
+            language,
+            ..CommonArgs::default()
+        };
+        (args.options.release, args.options.at) = (self.broker, self.at);
+        args.output = self.output.admit(&args)?;
+        Ok(print_explanation(&args))
+    }
+}
+
 /// Explains the logs that the arguments name.
-pub fn run(args: &Args) -> ExitCode {
+fn print_explanation(args: &CommonArgs) -> ExitCode {
     let explained = match read_and_explain(args) {
         Ok(explained) => explained,
         Err(error) => return fail(&error),
@@ -52,7 +100,7 @@ pub fn run(args: &Args) -> ExitCode {
     }
 }
 
-fn read_and_explain(args: &Args) -> Result<ExplainedInput, String> {
+fn read_and_explain(args: &CommonArgs) -> Result<ExplainedInput, String> {
     let mut reader = SUPPORTED.log_reader(&args.options);
     let (streams, paths): (Vec<_>, Vec<_>) =
         args.paths.iter().partition(|path| paths::is_stream(path));
@@ -100,7 +148,7 @@ fn open_stream(path: &Path) -> io::Result<Box<dyn Read>> {
     Ok(Box::new(io::stdin()))
 }
 
-fn text_lines(args: &Args, log: &LogExplanation) -> Vec<String> {
+fn text_lines(args: &CommonArgs, log: &LogExplanation) -> Vec<String> {
     let language = args.language;
     let mut lines = vec![explained_log::headline(log, language).to_string()];
     let startups = explained_log::startups(log, language);

@@ -1,14 +1,19 @@
 //! The `export` command prints intact messages with their bodies, as JSON Lines.
 
-use crate::args::Args;
+use super::recovery::AfterRepairOptions;
+use crate::args::CommonArgs;
 use crate::exit::{EXIT_NO_STARTUP, EXIT_OK, attention_status, fail, usage_error};
 use crate::exported_set::{ExportedLine, ExportedSet};
+use crate::input::open_store;
+use crate::output_options::KeptOutputOption;
 use crate::progress::{with_read_progress, with_streaming_progress};
+use crate::store_options::StoreArgs;
 use crate::terminal::queue_note;
+use std::path::PathBuf;
 use std::process::ExitCode;
 use storescope::types::SimulationError;
 use storescope_engine::Analysis;
-use storescope_language::keys;
+use storescope_language::{Language, keys};
 use storescope_model::Outcome;
 use storescope_model::broker::salvage::{ExportSelection, ExportSummary};
 use storescope_model::facts;
@@ -16,20 +21,88 @@ use storescope_model::result::advice::AdvisedAction;
 use storescope_view::browse::message_filter;
 use storescope_view::results::export;
 
+const DETAILS: &str = "\
+Examples:
+  storescope export /data/store --lost -o lost.jsonl
+  storescope export /data/store --filter 'topic:orders key:4711'
+
+Exit status: 0 done; 1 done, but some lost messages are destroyed; 2 with --lost, the broker does not
+start; 3 the store could not be read, or the arguments are wrong.";
+
+/// Print intact messages with their bodies as JSON Lines, reading past any damage
+#[derive(clap::Args)]
+#[command(override_usage = "storescope export PATH... [OPTIONS]")]
+#[command(after_long_help = DETAILS)]
+pub struct ExportArgs {
+    /// Only messages that the next startup loses, or an earlier one lost
+    #[arg(long)]
+    lost: bool,
+    /// Only messages that match, such as 'topic:orders offset:100..200'; repeat it to add more
+    #[arg(long = "filter", value_name = "TEXT")]
+    filters: Vec<String>,
+    /// Leave out the messages that this earlier export has; can be repeated
+    #[arg(long = "except", value_name = "FILE", hide_short_help = true)]
+    earlier_exports: Vec<PathBuf>,
+    /// Print a script that writes Kafka's topics back into an empty ZooKeeper
+    #[arg(long, hide_short_help = true)]
+    znodes: bool,
+    /// Print JSON, as without this option
+    #[arg(long)]
+    json: bool,
+    #[command(flatten)]
+    startup: AfterRepairOptions,
+    #[command(flatten)]
+    output: KeptOutputOption,
+    #[command(flatten)]
+    store: StoreArgs,
+}
+
+impl ExportArgs {
+    pub fn run(self, language: Language) -> Result<ExitCode, String> {
+        if self.startup.after_repair && !self.lost {
+            return Err("--after-repair selects among the lost messages; add --lost".to_owned());
+        }
+        if self.znodes && (self.lost || !self.filters.is_empty()) {
+            return Err(
+                "--znodes covers every topic, so it takes neither --lost nor --filter".to_owned(),
+            );
+        }
+        let mut args = self.startup.resolve(self.store.clone(), language)?;
+        (args.json, args.is_data) = (self.json, true);
+        args.other_inputs.extend_from_slice(&self.earlier_exports);
+        args.output = self.output.admit(&args)?;
+        let analysis = open_store(&mut args)?;
+        if self.znodes {
+            return Ok(print_znodes(&args, &analysis));
+        }
+        analysis.conserve_memory();
+        Ok(self
+            .startup
+            .run_on_losses(&args, &analysis, |analysis, outcome| {
+                print_messages(&self, &args, analysis, outcome)
+            }))
+    }
+}
+
 /// Prints the selected messages. The status is 1 if some of them could not be exported, and 2 if
 /// `--lost` was given for a store that the broker cannot load.
-pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
-    let selections = match selections(args, outcome) {
+fn print_messages(
+    own: &ExportArgs,
+    args: &CommonArgs,
+    analysis: &Analysis,
+    outcome: &Outcome,
+) -> ExitCode {
+    let selections = match selections(own, args.language, outcome) {
         Ok(selections) => selections,
         Err(error) => return usage_error(&error),
     };
     let mut seen = ExportedSet::default();
-    let mut earlier = args.earlier_exports.iter();
+    let mut earlier = own.earlier_exports.iter();
     if let Err(error) = earlier.try_for_each(|path| seen.read(path, args.language)) {
         return fail(&error);
     }
     let mut output = args.result_writer(EXIT_OK);
-    let ignores_repair = args.only_lost && !args.is_after_repair;
+    let ignores_repair = own.lost && !own.startup.after_repair;
     let mut written = ExportedSet::default();
     let write = &mut |line: &str| {
         output.write_line(line);
@@ -37,7 +110,7 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
             written.insert(&message);
         }
     };
-    let summary = match export_each_once(args, analysis, &selections, seen, write) {
+    let summary = match export_each_once(own, args, analysis, &selections, seen, write) {
         Ok(summary) => summary,
         Err(error) => {
             // Dropping the writer deletes the incomplete output file.
@@ -48,7 +121,7 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
     for sentence in export::sentences(&summary, args.language) {
         queue_note(&sentence.to_string());
     }
-    if args.only_lost && !outcome.end.is_loaded() {
+    if own.lost && !outcome.end.is_loaded() {
         queue_note(args.language.text(keys::EXPORTED_NO_STARTUP));
         return output.finish(EXIT_NO_STARTUP);
     }
@@ -61,10 +134,14 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
 }
 
 /// Returns one selection for each filter, or a single one without a filter.
-fn selections(args: &Args, outcome: &Outcome) -> Result<Vec<ExportSelection>, String> {
+fn selections(
+    own: &ExportArgs,
+    language: Language,
+    outcome: &Outcome,
+) -> Result<Vec<ExportSelection>, String> {
     let field_names = message_filter::fields_for_broker(outcome);
-    let filters = args.filters.iter().map(String::as_str);
-    let filters = filters.chain(args.filters.is_empty().then_some(""));
+    let filters = own.filters.iter().map(String::as_str);
+    let filters = filters.chain(own.filters.is_empty().then_some(""));
     let selections = filters.map(|filter| {
         let parsed = message_filter::parse(filter, field_names);
         if let Some(word) = parsed.unknown.first() {
@@ -75,10 +152,10 @@ fn selections(args: &Args, outcome: &Outcome) -> Result<Vec<ExportSelection>, St
         }
         if !parsed.searched_as_text.is_empty() {
             let facts = facts! { words = parsed.searched_as_text.join(", ") };
-            queue_note(&args.language.plain(keys::MESSAGES_NOT_A_FIELD, &facts));
+            queue_note(&language.plain(keys::MESSAGES_NOT_A_FIELD, &facts));
         }
         Ok(ExportSelection {
-            only_lost: args.only_lost,
+            only_lost: own.lost,
             filter: parsed.filter,
         })
     });
@@ -87,13 +164,14 @@ fn selections(args: &Args, outcome: &Outcome) -> Result<Vec<ExportSelection>, St
 
 /// Exports the messages of all `selections`, apart from those that were `seen` before.
 fn export_each_once(
-    args: &Args,
+    own: &ExportArgs,
+    args: &CommonArgs,
     analysis: &Analysis,
     selections: &[ExportSelection],
     mut seen: ExportedSet,
     write: &mut dyn FnMut(&str),
 ) -> Result<ExportSummary, SimulationError> {
-    let may_repeat = selections.len() > 1 || !args.earlier_exports.is_empty();
+    let may_repeat = selections.len() > 1 || !own.earlier_exports.is_empty();
     let (mut total, mut repeated) = (ExportSummary::default(), ExportSummary::default());
     for selection in selections {
         let write_if_new = &mut |line: &str| {
@@ -125,7 +203,12 @@ fn export_each_once(
 }
 
 /// Says how many of the `exported` messages would arrive twice after the advised repair.
-fn note_saved_by_repair(args: &Args, analysis: &Analysis, written: ExportedSet, exported: u64) {
+fn note_saved_by_repair(
+    args: &CommonArgs,
+    analysis: &Analysis,
+    written: ExportedSet,
+    exported: u64,
+) {
     let (key, facts) = match count_still_lost(analysis, written) {
         Ok(None) => return,
         Ok(Some(lost)) if lost >= exported => (keys::EXPORTED_REPAIR_SAVES_NONE, facts! {}),
@@ -164,10 +247,7 @@ fn count_still_lost(
 }
 
 /// Prints the script that writes the topics back into an empty ZooKeeper.
-pub fn print_znodes(args: &Args, analysis: Analysis) -> ExitCode {
-    if args.only_lost || !args.filters.is_empty() {
-        return usage_error("--znodes covers every topic, so it takes neither --lost nor --filter");
-    }
+fn print_znodes(args: &CommonArgs, analysis: &Analysis) -> ExitCode {
     match analysis.znode_script() {
         Ok(script) => args.print_result_lines(script.lines(), EXIT_OK),
         Err(error) => fail(&error.to_string()),

@@ -1,10 +1,13 @@
 //! The `losses` command lists every message that consumers will not receive as it was stored, one
 //! per line.
 
-use super::recovery::severe_hazard_lines;
-use crate::args::Args;
-use crate::exit::{EXIT_OK, fail, usage_error};
+use super::recovery::{AfterRepairOptions, severe_hazard_lines};
+use crate::args::CommonArgs;
+use crate::exit::{EXIT_OK, fail};
+use crate::input::open_store;
+use crate::output_options::KeptOutputOption;
 use crate::progress::with_streaming_progress;
+use crate::store_options::StoreArgs;
 use crate::terminal::{ResultWriter, queue_note};
 use std::process::ExitCode;
 use storescope_advice::Status;
@@ -17,24 +20,75 @@ use storescope_view::report::loss_export::{ExportFormat, spreadsheet_row};
 use storescope_view::results::losses;
 use storescope_view::summary::edited_notice;
 
-/// Prints the lost messages as text, JSON or CSV.
-pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
-    // `--excel` also sets `args.csv`.
-    if args.json && args.csv {
-        return usage_error("give only one of --json, --csv and --excel");
+const DETAILS: &str = "\
+Examples:
+  storescope losses /data/store
+  storescope losses /data/store --after-repair --user-messages --csv --excel -o lost.csv
+
+Use --after-repair before you repair, and with the same replicas: a repaired store no longer shows
+what it has lost.
+
+Exit status: 0 nothing is lost; 1 messages are lost; 2 the broker does not start; 3 the store could
+not be read, or the arguments are wrong.";
+
+/// List every message that consumers would not receive
+#[derive(clap::Args)]
+#[command(override_usage = "storescope losses PATH... [OPTIONS]")]
+#[command(after_long_help = DETAILS)]
+pub struct LossesArgs {
+    /// Print JSON
+    #[arg(long, conflicts_with_all = ["csv", "excel"])]
+    json: bool,
+    /// Print CSV
+    #[arg(long)]
+    csv: bool,
+    /// With --csv: keep long numbers and Chinese intact in a spreadsheet
+    #[arg(long, hide_short_help = true)]
+    excel: bool,
+    /// List only lost user messages: no internal, aborted or expired ones
+    #[arg(long)]
+    user_messages: bool,
+    #[command(flatten)]
+    startup: AfterRepairOptions,
+    #[command(flatten)]
+    output: KeptOutputOption,
+    #[command(flatten)]
+    store: StoreArgs,
+}
+
+impl LossesArgs {
+    pub fn run(self, language: Language) -> Result<ExitCode, String> {
+        let mut args = self.startup.resolve(self.store.clone(), language)?;
+        (args.json, args.is_data) = (self.json, export_format(&self).is_some());
+        args.output = self.output.admit(&args)?;
+        let analysis = open_store(&mut args)?;
+        Ok(self
+            .startup
+            .run_on_losses(&args, &analysis, |analysis, outcome| {
+                print_losses(&self, &args, analysis, outcome)
+            }))
     }
-    let format = export_format(args);
+}
+
+/// Prints the lost messages as text, JSON or CSV.
+fn print_losses(
+    own: &LossesArgs,
+    args: &CommonArgs,
+    analysis: &Analysis,
+    outcome: &Outcome,
+) -> ExitCode {
+    let (format, language) = (export_format(own), args.language);
     let mut output = args.result_writer(EXIT_OK);
     // Without a startup there are no rows, and a file with only a header would block the next run.
     if outcome.end.is_loaded() || args.output.is_none() {
-        write_header(&mut output, args, outcome, format);
+        write_header(&mut output, own, outcome, language);
     }
     let text_line = losses::line_formatter(args.language);
     // The analysis reports consecutive losses as one run, but each message gets its own line.
     let mut write_run = |run: Loss| {
-        for loss in run.each().filter(|loss| is_listed(loss, args, format)) {
+        for loss in run.each().filter(|loss| is_listed(loss, own, format)) {
             match format {
-                Some(ExportFormat::Csv) if args.excel => output.write_line(&spreadsheet_row(&loss)),
+                Some(ExportFormat::Csv) if own.excel => output.write_line(&spreadsheet_row(&loss)),
                 Some(format) => output.write_line(&format.row(&loss)),
                 None => output.write_line(&text_line(&loss)),
             }
@@ -60,10 +114,10 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
 }
 
 /// Returns the format that the arguments select, or `None` for text.
-fn export_format(args: &Args) -> Option<ExportFormat> {
-    if args.json {
+fn export_format(own: &LossesArgs) -> Option<ExportFormat> {
+    if own.json {
         Some(ExportFormat::Json)
-    } else if args.csv {
+    } else if own.csv || own.excel {
         Some(ExportFormat::Csv)
     } else {
         None
@@ -71,8 +125,8 @@ fn export_format(args: &Args) -> Option<ExportFormat> {
 }
 
 /// Returns true if a message gets a line in the output. `format` is `None` for text.
-fn is_listed(loss: &Loss, args: &Args, format: Option<ExportFormat>) -> bool {
-    if args.only_user_messages && !loss.is_lost_user_message() {
+fn is_listed(loss: &Loss, own: &LossesArgs, format: Option<ExportFormat>) -> bool {
+    if own.user_messages && !loss.is_lost_user_message() {
         return false;
     }
     // Messages that retention deleted are not losses, so the text output omits them. JSON and CSV
@@ -80,17 +134,18 @@ fn is_listed(loss: &Loss, args: &Args, format: Option<ExportFormat>) -> bool {
     format.is_some() || loss.fate.is_loss()
 }
 
-/// Writes what comes before the first loss. `format` is `None` for text.
+/// Writes what comes before the first loss.
 fn write_header(
     output: &mut ResultWriter<'_>,
-    args: &Args,
+    own: &LossesArgs,
     outcome: &Outcome,
-    format: Option<ExportFormat>,
+    language: Language,
 ) {
-    if args.excel {
+    let format = export_format(own);
+    if own.excel {
         output.write_byte_order_mark();
     }
-    if let Some(notice) = edited_notice(outcome, args.language) {
+    if let Some(notice) = edited_notice(outcome, language) {
         let notice = notice.to_string();
         match format {
             Some(format) => output.write_line(&format.format_notice_line(&notice)),

@@ -2,17 +2,22 @@
 //! lost if either one is kept.
 
 use super::cluster_screen::ClusterScreen;
+use super::recovery::run_after_startup;
 use super::replicas;
-use crate::args::Args;
+use crate::args::CommonArgs;
 use crate::clock::now_ms;
 use crate::exit::{EXIT_NO_STARTUP, EXIT_OK, attention_status, fail};
 use crate::input;
+use crate::output_options::OutputOption;
+use crate::paths::Grouping;
 use crate::progress::with_read_progress;
+use crate::store_options::{StoreArgs, paths_help};
 use crate::terminal::queue_note;
 use std::path::Path;
 use std::process::ExitCode;
 use storescope::types::Store;
 use storescope_engine::Analysis;
+use storescope_language::Language;
 use storescope_model::Outcome;
 use storescope_model::Severity;
 use storescope_model::contents::node_pair::NodePairComparison;
@@ -23,8 +28,55 @@ use storescope_view::compare::nodes;
 use storescope_view::results::consumer_offsets;
 use storescope_view::text;
 
+const DETAILS: &str = "\
+Examples:
+  storescope offsets /data/store
+  storescope offsets /data/store other-node.json
+
+A node is a store, or the output of `offsets --json` for it.
+
+Exit status: 0 no warning, or the nodes agree; 1 a warning, or they differ; 2 the broker does not
+start; 3 the store could not be read, or the arguments are wrong.";
+
+/// Show where each consumer group resumes, or compare two nodes
+#[derive(clap::Args)]
+#[command(override_usage = "storescope offsets PATH [PATH]... [OPTIONS]")]
+#[command(after_long_help = DETAILS)]
+#[command(mut_arg("paths", |paths| paths.help(paths_help(", or the store to compare it with"))))]
+pub struct OffsetsArgs {
+    /// For two nodes: also print every problem, and a table of the copies
+    #[arg(short, long)]
+    verbose: bool,
+    /// Print JSON
+    #[arg(long)]
+    json: bool,
+    /// For the advice on a log over 2 GiB, read only the files that startup affects
+    #[arg(long)]
+    quick: bool,
+    #[command(flatten)]
+    output: OutputOption,
+    #[command(flatten)]
+    store: StoreArgs,
+}
+
+impl OffsetsArgs {
+    pub fn run(self, language: Language) -> Result<ExitCode, String> {
+        let mut args = self.store.resolve(Grouping::OneOrTwoStores, language)?;
+        (args.verbose, args.json, args.depth.quick) = (self.verbose, self.json, self.quick);
+        args.output = self.output.admit(&args)?;
+        if let Some(other_node) = args.other_stores.iter().flatten().next() {
+            return Ok(compare_nodes(&args, other_node));
+        }
+        let analysis = input::open_store(&mut args)?;
+        analysis.expect_single_recovery();
+        Ok(run_after_startup(&args, &analysis, |outcome| {
+            print_offsets(&args, &analysis, outcome)
+        }))
+    }
+}
+
 /// Prints the consumer offsets of one store.
-pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
+fn print_offsets(args: &CommonArgs, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
     let mut offsets = match analysis.consumer_offsets(&mut drop) {
         Ok(offsets) => offsets.clone(),
         Err(error) => return fail(&error.to_string()),
@@ -48,7 +100,7 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
 
 /// Prints how the offsets of two nodes differ, and also their logs if both are stores. Each path is
 /// a store, or the saved output of `offsets --json`.
-pub fn compare_nodes(args: &Args, other_path: &Path) -> ExitCode {
+fn compare_nodes(args: &CommonArgs, other_path: &Path) -> ExitCode {
     let paths = [args.path.as_path(), other_path];
     // A path may be a pipe, so each is read only once.
     let nodes = match paths.map(list_node) {
@@ -84,7 +136,7 @@ pub fn compare_nodes(args: &Args, other_path: &Path) -> ExitCode {
 
 /// Returns the comparison of two nodes as JSON, with a `replicas` member if logs were compared.
 fn comparison_json(
-    args: &Args,
+    args: &CommonArgs,
     offsets: &NodePairComparison,
     logs: Option<&ReplicaComparison>,
 ) -> serde_json::Value {
@@ -98,7 +150,7 @@ fn comparison_json(
 /// Returns the comparison of two nodes as text. If their messages differ, that result replaces the
 /// leading conclusions from the end offsets, because the two would contradict.
 fn comparison_lines(
-    args: &Args,
+    args: &CommonArgs,
     names: [&str; 2],
     offsets: &NodePairComparison,
     differing_logs: Option<&ReplicaComparison>,
@@ -120,7 +172,7 @@ fn list_node(path: &Path) -> Result<ListedNode, String> {
 }
 
 fn compare_offsets(
-    args: &Args,
+    args: &CommonArgs,
     [left, right]: &[ListedNode; 2],
 ) -> Result<NodePairComparison, String> {
     let mut options = args.options.clone();
@@ -137,7 +189,10 @@ fn compare_offsets(
 
 /// Compares the messages of the nodes. Returns `None` unless both are stores, because saved offsets
 /// hold no messages.
-fn compare_logs(args: &Args, listed: [ListedNode; 2]) -> Result<Option<ReplicaComparison>, String> {
+fn compare_logs(
+    args: &CommonArgs,
+    listed: [ListedNode; 2],
+) -> Result<Option<ReplicaComparison>, String> {
     let mut nodes = Vec::new();
     for (name, files) in listed {
         let node = input::open_listed(files, &args.startup_options())?;

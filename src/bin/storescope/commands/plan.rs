@@ -1,11 +1,16 @@
 //! The `plan` command simulates each way to start the broker and lists them, best first. With
 //! `--sh` it prints one as a script.
 
-use super::recovery::severe_hazard_lines;
-use crate::args::Args;
+use super::recovery::{note_failure_and_limits, severe_hazard_lines, with_startup};
+use crate::args::{CommonArgs, DepthOptions};
 use crate::exit::{EXIT_NO_STARTUP, attention_status, fail, simulation_failed, usage_error};
+use crate::input::open_store;
+use crate::output_options::OutputOption;
+use crate::paths::Grouping;
 use crate::progress::with_read_progress;
-use crate::terminal::queue_note;
+use crate::store_options::{StoreArgs, paths_help};
+use crate::terminal::{note_if_unused, queue_note};
+use crate::values::{parse_plan_number, parse_positive};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use storescope::types::OpenedStore;
@@ -25,11 +30,81 @@ use storescope_bytes::store::{ReadError, Store};
 use storescope_view::results::{plans as plan_text, startup_time};
 use storescope_view::summary::{Diagnosed, Summary, edited_notice, plan_conditions};
 
-/// Prints the repair plans as text or JSON, or one plan as a shell script.
-pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
-    if args.json && args.as_script {
-        return usage_error("give either --json or --sh");
+const DETAILS: &str = "\
+Examples:
+  storescope plan /data/store
+  storescope plan /data/store --sh -o plan.sh
+  storescope plan /data/store /other-node/store --sh -o plan.sh
+
+With the store of another node, a plan copies the damaged ranges from it.
+
+Exit status: 0 starting as it is loses nothing; 1 it loses messages or needs attention; 2 the broker
+does not start; 3 the store could not be read, or the arguments are wrong.";
+
+/// Compare the ways to start the broker, or write a repair script
+#[derive(clap::Args)]
+#[command(override_usage = "storescope plan PATH... [REPLICA]... [OPTIONS]")]
+#[command(after_long_help = DETAILS)]
+#[command(mut_arg("paths", |paths| paths.help(paths_help(", or the store of a replica"))))]
+pub struct PlanArgs {
+    /// Print JSON
+    #[arg(long, conflicts_with = "sh")]
+    json: bool,
+    /// Print a script that applies the best plan to a copy of the store
+    #[arg(long)]
+    sh: bool,
+    /// With --sh: write the script of plan N [default: the best]
+    #[arg(long, value_name = "N", value_parser = parse_plan_number)]
+    plan: Option<usize>,
+    /// The disk speed for time estimates
+    #[arg(long, value_name = "MB/S", hide_short_help = true, value_parser = parse_speed)]
+    #[arg(default_value_t = startup_time::DEFAULT_DISK_SPEED)]
+    speed: u64,
+    #[command(flatten)]
+    depth: DepthOptions,
+    #[command(flatten)]
+    output: OutputOption,
+    #[command(flatten)]
+    store: StoreArgs,
+}
+
+impl PlanArgs {
+    pub fn run(self, language: Language) -> Result<ExitCode, String> {
+        let mut args = CommonArgs {
+            depth: self.depth,
+            json: self.json,
+            is_data: self.sh,
+            ..self
+                .store
+                .clone()
+                .resolve(Grouping::StoreAndReplicas, language)?
+        };
+        (args.needs.local_commands, args.needs.faster_plans) = (true, true);
+        note_if_unused(self.plan.is_some() && !self.sh, "--plan", "--sh");
+        args.output = self.output.admit(&args)?;
+        let analysis = open_store(&mut args)?;
+        Ok(with_startup(&args, &analysis, |outcome| {
+            // The text has a summary, which already reports a failed startup or an incomplete
+            // result.
+            if self.json || self.sh {
+                note_failure_and_limits(outcome, language);
+            }
+            print_plans(&self, &args, &analysis, outcome)
+        }))
     }
+}
+
+fn parse_speed(text: &str) -> Result<u64, String> {
+    parse_positive("--speed takes MB/s", text)
+}
+
+/// Prints the repair plans as text or JSON, or one plan as a shell script.
+fn print_plans(
+    own: &PlanArgs,
+    args: &CommonArgs,
+    analysis: &Analysis,
+    outcome: &Outcome,
+) -> ExitCode {
     super::quick::show_for_store(args, analysis);
     let plans = match with_read_progress(|progress| analysis.plans(progress)) {
         Ok(plans) => plans,
@@ -49,8 +124,8 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
         });
         return args.print_result_lines([json.to_string()], status);
     }
-    if args.as_script {
-        return match choose_script_plan(args, outcome, plans, unrepaired, &advice) {
+    if own.sh {
+        return match choose_script_plan(own.plan, outcome, plans, unrepaired, &advice) {
             Ok(plan) => print_repair_script(args, analysis, outcome, plan, unrepaired),
             Err(exit_code) => exit_code,
         };
@@ -59,7 +134,7 @@ pub fn run(args: &Args, analysis: &Analysis, outcome: &Outcome) -> ExitCode {
         Ok(hint) => hint,
         Err(error) => return fail(&error.to_string()),
     };
-    let mut lines = plan_lines(args, plans, unrepaired);
+    let mut lines = plan_lines(plans, unrepaired, own.speed, args.language);
     lines.extend(hint);
     let summary = super::screen::summary_of(args, analysis, outcome);
     let lines = surround_with_summary(lines, outcome, plans, summary, args.language);
@@ -215,8 +290,12 @@ fn sparse_copy_size(store: &Store) -> Result<u64, ReadError> {
 }
 
 /// Returns the repair plans as text, numbered as `--plan` expects.
-fn plan_lines(args: &Args, plans: &[Plan], unrepaired: &ExpectedPlanResult) -> Vec<String> {
-    let language = args.language;
+fn plan_lines(
+    plans: &[Plan],
+    unrepaired: &ExpectedPlanResult,
+    disk_speed: u64,
+    language: Language,
+) -> Vec<String> {
     let mut lines = Vec::new();
     for (number, plan) in (1..).zip(plans) {
         let result = join_sentences(&plan_text::describe_result(plan, unrepaired, language));
@@ -229,7 +308,7 @@ fn plan_lines(args: &Args, plans: &[Plan], unrepaired: &ExpectedPlanResult) -> V
             remarks.push(startup_time::describe_startup_work_and_time(
                 plan.expect.bytes_read,
                 plan.expect.rebuilt,
-                args.disk_speed,
+                disk_speed,
                 language,
             ));
         }
@@ -241,13 +320,13 @@ fn plan_lines(args: &Args, plans: &[Plan], unrepaired: &ExpectedPlanResult) -> V
 /// Returns the plan that `--plan` names, or else the best one that needs no backup. If that plan
 /// has no script, this tells the user why and returns the exit status as the error.
 fn choose_script_plan<'p>(
-    args: &Args,
+    plan_number: Option<usize>,
     outcome: &Outcome,
     plans: &'p [Plan],
     unrepaired: &ExpectedPlanResult,
     advice: &Advice,
 ) -> Result<&'p Plan, ExitCode> {
-    let eligible_plans = match args.plan_number {
+    let eligible_plans = match plan_number {
         Some(number) => {
             let plan = plan_by_number(plans, number).map_err(|error| usage_error(&error))?;
             std::slice::from_ref(plan)
@@ -281,7 +360,7 @@ fn choose_script_plan<'p>(
 
 /// Prints the shell script that applies `plan` to a copy of the store.
 fn print_repair_script(
-    args: &Args,
+    args: &CommonArgs,
     analysis: &Analysis,
     outcome: &Outcome,
     plan: &Plan,
@@ -313,7 +392,7 @@ enum NoScript {
 /// Returns the directories that the script for a plan copies. A script needs every one of their
 /// files on disk.
 fn script_layout<'s>(
-    args: &Args,
+    args: &CommonArgs,
     analysis: &'s Analysis,
     plan: &Plan,
 ) -> Result<CopyLayout<'s>, NoScript> {
@@ -349,7 +428,7 @@ fn find_missing_file(layout: &CopyLayout<'_>, location: &Path) -> Option<String>
 
 /// Returns the store's folder on this host, or the folder above its directories. Returns `None` if
 /// the store came from an archive.
-fn store_location(args: &Args, opened: &OpenedStore) -> Option<PathBuf> {
+fn store_location(args: &CommonArgs, opened: &OpenedStore) -> Option<PathBuf> {
     let mut folder = args.input_root();
     if !opened.store.has_several_directories() {
         folder.extend(args.options.store.as_ref().or(opened.stores.first()));

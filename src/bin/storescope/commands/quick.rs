@@ -3,7 +3,7 @@
 
 use super::cluster_screen::ClusterScreen;
 use super::screen;
-use crate::args::Args;
+use crate::args::CommonArgs;
 use crate::input;
 use crate::progress::{show_progress_at_once, with_read_progress};
 use crate::terminal::print_stderr_line;
@@ -15,7 +15,7 @@ use storescope_model::facts;
 use storescope_view::summary::Invocation;
 
 /// Prints the quick headline of a store, unless the complete one needs no further file.
-pub fn show_for_store(args: &Args, analysis: &Analysis) {
+pub fn show_for_store(args: &CommonArgs, analysis: &Analysis) {
     if !args.is_awaited() {
         return;
     }
@@ -38,8 +38,8 @@ pub fn show_for_store(args: &Args, analysis: &Analysis) {
 
 /// Prints the quick headline of a cluster if its nodes have left files unread, and then has them
 /// read those.
-pub fn show_for_nodes(args: &Args, peers: &mut [&mut dyn Peer]) -> Result<()> {
-    if args.is_quick || !args.opens_nodes_quickly() {
+pub fn show_for_nodes(args: &CommonArgs, peers: &mut [&mut dyn Peer]) -> Result<()> {
+    if args.depth.quick || !args.opens_nodes_quickly() {
         return Ok(());
     }
     if let Some(comparison) = compare_quickly(peers, &args.nodes.gone)? {
@@ -50,7 +50,7 @@ pub fn show_for_nodes(args: &Args, peers: &mut [&mut dyn Peer]) -> Result<()> {
     read_all(peers)
 }
 
-fn show(args: &Args, headline: &Sentence, invocation: Invocation, name: &'static str) {
+fn show(args: &CommonArgs, headline: &Sentence, invocation: Invocation, name: &'static str) {
     let facts = facts! { headline = headline.to_string() };
     let quick = Invocation {
         is_quick: true,

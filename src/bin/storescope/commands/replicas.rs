@@ -2,12 +2,15 @@
 
 use super::cluster_screen::ClusterScreen;
 use super::quick;
-use crate::args::Args;
+use crate::args::{CommonArgs, DepthOptions};
 use crate::exit::{fail, usage_error};
-use crate::node_address::Address;
+use crate::node_address::{Address, ConnectionOptions};
 use crate::nodes::link::Link;
 use crate::nodes::open::{self, OpenNode, explain};
+use crate::output_options::OutputOption;
+use crate::paths::Grouping;
 use crate::progress::with_read_progress;
+use crate::store_options::StoreArgs;
 use crate::{failed_reads, input};
 use std::process::ExitCode;
 use std::slice;
@@ -15,20 +18,66 @@ use storescope_advice::Status;
 use storescope_engine::Analysis;
 use storescope_engine::analysis::nodes::{compare_remaining_peers, open_nodes_and_summaries};
 use storescope_engine::cluster::peer::{InProcess, Peer, Saved};
+use storescope_language::Language;
 use storescope_model::contents::replicas::ReplicaComparison;
 
-/// Prints what is wrong with the cluster, what that costs, and what to do.
-pub fn run(args: &Args) -> ExitCode {
-    with_comparison(args, |comparison| {
-        let status = Status::of_replicas(comparison).code();
-        ClusterScreen::new(args, comparison).print(status, serde_json::Value::Null)
-    })
+const DETAILS: &str = "\
+Examples:
+  storescope replicas k1:/data k2:/data k3:/data
+  storescope replicas kafka-0:/data kafka-1:/data --rsh 'kubectl exec -i {} --'
+  storescope replicas folder-with-all-nodes
+
+A NODE is a store or its settings file, here or at HOST:PATH, or the file of `storescope summary`.
+
+Exit status: 0 the nodes have the same messages and may start; 1 they differ, or something must be
+done first; 3 a store could not be read, or the arguments are wrong.";
+
+/// Compare the nodes of a broker group or cluster, and say how to make them equal
+#[derive(clap::Args)]
+#[command(override_usage = "storescope replicas NODE... [OPTIONS]")]
+#[command(after_long_help = DETAILS)]
+#[command(mut_arg("paths", |paths| paths.value_name("NODE")
+    .help("Each node, or one folder that holds all")))]
+#[command(mut_arg("replicas", |replicas| replicas
+    .help("The number of nodes with a copy [default: from the files]")))]
+pub struct ReplicasArgs {
+    /// Also print every problem, and a table of the copies
+    #[arg(short, long)]
+    verbose: bool,
+    /// Print JSON
+    #[arg(long)]
+    json: bool,
+    #[command(flatten)]
+    connection: ConnectionOptions,
+    #[command(flatten)]
+    depth: DepthOptions,
+    #[command(flatten)]
+    output: OutputOption,
+    #[command(flatten)]
+    store: StoreArgs,
+}
+
+impl ReplicasArgs {
+    pub fn run(self, language: Language) -> Result<ExitCode, String> {
+        let mut args = CommonArgs {
+            depth: self.depth,
+            verbose: self.verbose,
+            json: self.json,
+            ..self.store.resolve(Grouping::Nodes, language)?
+        };
+        args.connect_with(&self.connection)?;
+        args.output = self.output.admit(&args)?;
+        Ok(with_comparison(&args, |comparison| {
+            let status = Status::of_replicas(comparison).code();
+            ClusterScreen::new(&args, comparison).print(status, serde_json::Value::Null)
+        }))
+    }
 }
 
 /// Compares the nodes that the arguments name. If only one path is given, it is searched for the
 /// stores of several nodes.
 pub fn with_comparison(
-    args: &Args,
+    args: &CommonArgs,
     print: impl FnOnce(&ReplicaComparison) -> ExitCode,
 ) -> ExitCode {
     match open_nodes(args) {
@@ -42,7 +91,7 @@ pub fn with_comparison(
     }
 }
 
-fn open_nodes(args: &Args) -> Result<Vec<Box<dyn Peer>>, String> {
+fn open_nodes(args: &CommonArgs) -> Result<Vec<Box<dyn Peer>>, String> {
     if let [Address { host: None, .. }] = &args.nodes.addresses[..] {
         let found = find_nodes(args)?;
         if found.len() > 1 || args.nodes.gone.is_empty() {
@@ -64,7 +113,7 @@ fn open_nodes(args: &Args) -> Result<Vec<Box<dyn Peer>>, String> {
 
 /// Opens a node on another host, or the summaries in a file. There are none for a store on this
 /// host.
-pub fn nodes_elsewhere(args: &Args, address: &Address) -> Result<Vec<Box<dyn Peer>>, String> {
+pub fn nodes_elsewhere(args: &CommonArgs, address: &Address) -> Result<Vec<Box<dyn Peer>>, String> {
     if address.host.is_some() {
         let link = Link::connect(args, address).map_err(|why| explain(args, &why))?;
         return Ok(vec![Box::new(link)]);
@@ -78,7 +127,7 @@ fn boxed(summary: Saved) -> Box<dyn Peer> {
 }
 
 /// Opens the nodes whose stores or summaries are all below the first path.
-pub fn find_nodes(args: &Args) -> Result<Vec<Box<dyn Peer>>, String> {
+pub fn find_nodes(args: &CommonArgs) -> Result<Vec<Box<dyn Peer>>, String> {
     let files = input::list_files(slice::from_ref(&args.path))?;
     let options = args.startup_options();
     let found =
@@ -99,7 +148,11 @@ pub fn find_nodes(args: &Args) -> Result<Vec<Box<dyn Peer>>, String> {
 }
 
 /// Returns a node that this process answers for.
-pub fn in_process(args: &Args, name: &str, analysis: Analysis) -> Result<Box<dyn Peer>, String> {
+pub fn in_process(
+    args: &CommonArgs,
+    name: &str,
+    analysis: Analysis,
+) -> Result<Box<dyn Peer>, String> {
     let mut scope = args.assessment_scope();
     if args.opens_nodes_quickly() {
         scope = scope.quick();
@@ -116,7 +169,10 @@ fn as_peer(mut node: OpenNode) -> Box<dyn Peer> {
 }
 
 /// Compares the nodes, or says why they cannot be compared.
-pub fn compare(args: &Args, mut nodes: Vec<Box<dyn Peer>>) -> Result<ReplicaComparison, String> {
+pub fn compare(
+    args: &CommonArgs,
+    mut nodes: Vec<Box<dyn Peer>>,
+) -> Result<ReplicaComparison, String> {
     let mut peers: Vec<_> = nodes
         .iter_mut()
         .map(|node| &mut **node as &mut dyn Peer)

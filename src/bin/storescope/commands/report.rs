@@ -1,46 +1,101 @@
 //! The `report` command writes an incident report as HTML, Markdown, JSON or SVG.
 
 use super::replicas::{compare, find_nodes, with_comparison};
-use crate::args::Args;
+use crate::args::{CommonArgs, DepthOptions};
 use crate::clock::now_ms;
 use crate::companion_files::picture_path;
-use crate::exit::{fail, usage_error};
-use crate::input::{note_about_other_stores, note_ignored_input, report_unreadable};
+use crate::exit::fail;
+use crate::input::{note_about_other_stores, note_ignored_input, open_store, report_unreadable};
+use crate::node_address::ConnectionOptions;
 use crate::output_file::{OutputFile, written_note};
-use crate::paths::is_stream;
+use crate::output_options::KeptOutputOption;
+use crate::paths::{Grouping, are_several_nodes, is_stream};
 use crate::progress::with_read_progress;
+use crate::store_options::{StoreArgs, paths_help};
 use crate::terminal::{EXIT_FAILED, print_error, queue_note, withdraw_note};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use storescope::types::SimulationError;
 use storescope_advice::Status;
 use storescope_engine::Analysis;
+use storescope_language::Language;
 use storescope_model::contents::replicas::ReplicaComparison;
 use storescope_model::result::outcome::EndKind;
+use storescope_view::report::consequences::AuthorNotes;
 use storescope_view::report::{self, Format, ReportOptions};
 
-/// Writes the report of one store, or of the nodes in one folder. Unlike `args`, the `typed`
-/// arguments lack the settings of the store that was opened.
-pub fn run(args: &Args, mut analysis: Analysis, typed: &Args) -> ExitCode {
-    with_files(args, |files| {
-        report_unreadable(analysis.opened());
-        let written = match nodes_in_folder(typed, &analysis, files.options.format) {
-            Some(nodes) => write_for_folder(args, &analysis, nodes, &files),
-            None => write_for_store(args, &mut analysis, &files),
+const DETAILS: &str = "\
+Examples:
+  storescope report /data/store -o report.html
+  storescope report k1:/data k2:/data k3:/data -o report.html
+
+The exit status is that of `recover`, or for several nodes that of `replicas`.";
+
+/// Write an incident report as .html, .md, .json or .svg
+#[derive(clap::Args)]
+#[command(override_usage = "storescope report PATH... -o FILE [OPTIONS]")]
+#[command(after_long_help = DETAILS)]
+#[command(mut_arg("paths", |paths| paths.help(paths_help(", or another node"))))]
+pub struct ReportArgs {
+    #[command(flatten)]
+    output: KeptOutputOption,
+    /// Keep the names of topics, groups and directories
+    #[arg(long)]
+    no_redact: bool,
+    /// A TOML file with your own summary, impact, timeline and next
+    #[arg(long, value_name = "FILE", hide_short_help = true)]
+    words: Option<PathBuf>,
+    #[command(flatten)]
+    connection: ConnectionOptions,
+    #[command(flatten)]
+    depth: DepthOptions,
+    #[command(flatten)]
+    store: StoreArgs,
+}
+
+impl ReportArgs {
+    pub fn run(self, language: Language) -> Result<ExitCode, String> {
+        let has_nodes = are_several_nodes(&self.store.paths);
+        let grouping = if has_nodes {
+            Grouping::Nodes
+        } else {
+            Grouping::OneStore
         };
-        written.unwrap_or_else(|error| fail(&error.to_string()))
-    })
+        let mut typed = self.store.clone().resolve(grouping, language)?;
+        typed.depth = self.depth;
+        typed.other_inputs.extend(self.words.clone());
+        if has_nodes {
+            typed.connect_with(&self.connection)?;
+        }
+        let files = ReportFiles::admit(&self, &typed)?;
+        if has_nodes {
+            return Ok(with_comparison(&typed, |comparison| {
+                let status = Status::of_replicas(comparison).code();
+                files.write(comparison.clone(), report::cluster_report, status)
+            }));
+        }
+        // Opening the store adds its settings, which the other nodes in a folder must not get.
+        let mut args = typed.clone();
+        let mut analysis = open_store(&mut args)?;
+        report_unreadable(analysis.opened());
+        let written = match nodes_in_folder(&typed, &analysis, files.options.format) {
+            Some(nodes) => write_for_folder(&args, &analysis, nodes, &files),
+            None => write_for_store(&args, &mut analysis, &files),
+        };
+        Ok(written.unwrap_or_else(|error| fail(&error.to_string())))
+    }
 }
 
 /// If the losses cannot be counted, the report is still written, but the status is a failure.
 fn write_for_store(
-    args: &Args,
+    args: &CommonArgs,
     analysis: &mut Analysis,
     files: &ReportFiles,
 ) -> Result<ExitCode, SimulationError> {
     super::quick::show_for_store(args, analysis);
-    let evidence =
-        with_read_progress(|progress| analysis.evidence_for_output(args.unredacted, progress))?;
+    let evidence = with_read_progress(|progress| {
+        analysis.evidence_for_output(files.options.with_names, progress)
+    })?;
     let outcome = with_read_progress(|progress| analysis.outcome(progress))?;
     note_ignored_input(args, &outcome);
     let mut status = analysis.with_diagnosis(&outcome, |it| it.diagnosis.status().code());
@@ -58,7 +113,7 @@ fn write_for_store(
 /// Scripts rely on the status that a folder had when only its `first` store was analysed: it needs
 /// attention, or that store does not start.
 fn write_for_folder(
-    args: &Args,
+    args: &CommonArgs,
     first: &Analysis,
     nodes: ReplicaComparison,
     files: &ReportFiles,
@@ -79,7 +134,11 @@ fn write_for_folder(
 
 /// Compares the stores below the path, if they are replicas and none is chosen. JSON always
 /// describes one store there, because programs rely on its members.
-fn nodes_in_folder(args: &Args, analysis: &Analysis, format: Format) -> Option<ReplicaComparison> {
+fn nodes_in_folder(
+    args: &CommonArgs,
+    analysis: &Analysis,
+    format: Format,
+) -> Option<ReplicaComparison> {
     let is_one_store = analysis.opened().stores.len() < 2 || args.options.store.is_some();
     if is_one_store || format == Format::Json || is_stream(&args.path) {
         return None;
@@ -90,28 +149,11 @@ fn nodes_in_folder(args: &Args, analysis: &Analysis, format: Format) -> Option<R
     (!comparison.is_unconfirmed).then_some(comparison)
 }
 
-/// Writes one report for all nodes that the arguments name.
-pub fn run_for_nodes(args: &Args) -> ExitCode {
-    with_files(args, |files| {
-        with_comparison(args, |comparison| {
-            let status = Status::of_replicas(comparison).code();
-            files.write(comparison.clone(), report::cluster_report, status)
-        })
-    })
-}
-
-/// Checks the `-o` file, whose extension names the format, before `analyse` begins.
-fn with_files(args: &Args, analyse: impl FnOnce(ReportFiles) -> ExitCode) -> ExitCode {
-    let Some(output) = &args.output else {
-        return usage_error("report needs -o FILE.html, FILE.md, FILE.json or FILE.svg");
-    };
-    let Some(format) = Format::from_file_name(&output.to_string_lossy()) else {
-        return usage_error(&format!(
-            "{} must end in .html, .md, .json or .svg",
-            output.display()
-        ));
-    };
-    ReportFiles::new(args, output, format).map_or_else(|error| fail(&error), analyse)
+/// Reads the TOML file that `--words` names.
+fn read_author_notes(path: &Path) -> Result<AuthorNotes, String> {
+    let name = path.display();
+    let text = std::fs::read_to_string(path).map_err(|error| format!("{name}: {error}"))?;
+    toml::from_str(&text).map_err(|error| format!("{name}: {error}"))
 }
 
 struct ReportFiles {
@@ -124,12 +166,15 @@ struct ReportFiles {
 }
 
 impl ReportFiles {
-    fn new(args: &Args, output: &Path, format: Format) -> Result<Self, String> {
-        let stores = match &args.nodes.addresses[..] {
-            [] => args.paths.clone(),
-            _ => args.nodes.local_paths(),
-        };
-        let open = |path: &Path| args.output_rules.admit(&stores, path);
+    /// Checks the `-o` file, whose extension names the format, before the analysis begins.
+    fn admit(own: &ReportArgs, args: &CommonArgs) -> Result<Self, String> {
+        let output = own.output.file.path.as_deref();
+        let output = output.ok_or("report needs -o FILE.html, FILE.md, FILE.json or FILE.svg")?;
+        let format = Format::from_file_name(&output.to_string_lossy())
+            .ok_or_else(|| format!("{} must end in .html, .md, .json or .svg", output.display()))?;
+        let words = own.words.as_deref().map(read_author_notes).transpose()?;
+        let rules = own.output.rules(args, own.no_redact);
+        let open = |path: &Path| rules.admit(&args.local_paths(), path);
         let svg_path = picture_path(output);
         let paths = [output].into_iter().chain(svg_path.as_deref());
         Ok(Self {
@@ -140,8 +185,8 @@ impl ReportFiles {
                 format,
                 language: args.language,
                 made_ms: now_ms(),
-                with_names: args.unredacted,
-                words: args.author_notes.clone(),
+                with_names: own.no_redact,
+                words: words.unwrap_or_default(),
                 picture: svg_path.as_deref().map(markdown_link_target),
             },
         })

@@ -1,7 +1,7 @@
 //! Lays out the answer for one store on one screen, with its startup and its basis.
 
 use super::answer::Layout;
-use crate::args::Args;
+use crate::args::CommonArgs;
 use crate::wrap;
 use std::collections::BTreeSet;
 use storescope_bytes::decode::num::long_of;
@@ -21,7 +21,7 @@ const MAX_WARNINGS: usize = 3;
 const MAX_COMMANDS: usize = 20;
 
 /// Words the diagnosis of a store in the user's language. `outcome` is that of `analysis`.
-pub fn summary_of(args: &Args, analysis: &Analysis, outcome: &Outcome) -> Summary {
+pub fn summary_of(args: &CommonArgs, analysis: &Analysis, outcome: &Outcome) -> Summary {
     analysis.with_diagnosis(outcome, |diagnosed| {
         diagnosed.summary(&[], args.language, analysis.invocation())
     })
@@ -29,7 +29,7 @@ pub fn summary_of(args: &Args, analysis: &Analysis, outcome: &Outcome) -> Summar
 
 /// Returns the lines of the summary. With `--verbose`, tables of the plans and of the counts
 /// replace the warnings, because every finding follows in full.
-pub fn summary_lines(args: &Args, analysis: &Analysis, outcome: &Outcome) -> Vec<String> {
+pub fn summary_lines(args: &CommonArgs, analysis: &Analysis, outcome: &Outcome) -> Vec<String> {
     let screen = SummaryScreen {
         layout: Layout::new(args),
         invocation: analysis.invocation(),

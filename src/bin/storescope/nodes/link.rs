@@ -5,7 +5,7 @@ use super::messages::{Answer, GREETING, Order, PROTOCOL};
 use super::open::{failure, shared_options};
 use super::prompt::{TerminalSettings, is_prompting};
 use super::wire::{Wire, WireError};
-use crate::args::Args;
+use crate::args::CommonArgs;
 use crate::node_address::{Address, SERVE_COMMAND};
 use crate::progress::with_node_progress;
 use crate::terminal::print_stderr_line;
@@ -36,7 +36,7 @@ pub struct Link {
 impl Link {
     /// Starts the program on the node, and waits for its first answer. ssh may ask for a password
     /// meanwhile, so the nodes are connected one after another.
-    pub fn connect(args: &Args, address: &Address) -> Result<Self> {
+    pub fn connect(args: &CommonArgs, address: &Address) -> Result<Self> {
         let mut link = Self::spawn(args, address).map_err(|error| {
             Explanation::new(
                 "link.unreachable",
@@ -53,7 +53,7 @@ impl Link {
         Ok(link)
     }
 
-    fn spawn(args: &Args, address: &Address) -> io::Result<Self> {
+    fn spawn(args: &CommonArgs, address: &Address) -> io::Result<Self> {
         let mut command = args.nodes.command_for(address)?;
         let terminal = TerminalSettings::save();
         let mut child = command

@@ -1,9 +1,13 @@
 //! Opens a node on its own host, with its own settings and version.
 
 use super::origin;
-use crate::args::{self, Args, ParseResult};
+use crate::args::{CommonArgs, DepthOptions, Needs};
+use crate::paths::Grouping;
 use crate::settings_file::is_settings_file;
-use crate::{clock, failed_reads, flags, input, marks};
+use crate::store_options::StoreArgs;
+use crate::values::parser_of_options;
+use crate::{clock, failed_reads, input, marks};
+use clap::FromArgMatches;
 use std::ffi::OsString;
 use std::path::Path;
 use storescope_advice::UnseenCause;
@@ -11,48 +15,56 @@ use storescope_engine::Analysis;
 use storescope_engine::analysis::ClusterNode;
 use storescope_engine::analysis::nodes::{NodeSummary, read_summaries};
 use storescope_engine::cluster::peer::{self, Detail, Reply, Request, Saved};
+use storescope_language::Language;
 use storescope_model::contents::rows::Explanation;
 use storescope_model::facts;
 use storescope_model::{Fact, Progress};
 use storescope_view::compare::nodes::explain_why_not_comparable;
 
+/// The arguments from which a node is opened.
+#[derive(clap::Parser)]
+struct NodeArgs {
+    #[arg(long)]
+    language: String,
+    #[command(flatten)]
+    depth: DepthOptions,
+    #[command(flatten)]
+    store: StoreArgs,
+}
+
 /// Returns the options that every node gets.
-pub fn shared_options(args: &Args) -> Vec<String> {
+pub fn shared_options(args: &CommonArgs) -> Vec<String> {
     let mut options = args.store_options.clone();
-    options.push(format!("--{}={}", flags::LANGUAGE, args.language.tag()));
-    options.extend(args.is_full.then(|| format!("--{}", flags::FULL)));
-    options.extend(
-        args.opens_nodes_quickly()
-            .then(|| format!("--{}", flags::QUICK)),
-    );
+    options.push(format!("--language={}", args.language.tag()));
+    options.extend(args.depth.full.then(|| "--full".to_owned()));
+    options.extend(args.opens_nodes_quickly().then(|| "--quick".to_owned()));
     options
 }
 
 /// Returns the arguments of `recover` for one node. `path` is its store or its settings file.
-pub fn arguments(path: &Path, options: &[String]) -> Result<Args, String> {
-    let before_path = format!(
-        "--{}",
-        if is_settings_file(path) {
-            flags::CONF
-        } else {
-            ""
-        }
-    );
-    let words = ["storescope", "recover"]
-        .into_iter()
-        .chain(options.iter().map(String::as_str));
-    let words = words
-        .map(OsString::from)
-        .chain([before_path.into(), path.into()]);
-    match args::parse(words.collect())? {
-        ParseResult::Call(args) => Ok(*args),
-        ParseResult::Text(text) | ParseResult::Usage(text) => Err(text),
-    }
+pub fn arguments(path: &Path, options: &[String]) -> Result<CommonArgs, String> {
+    let before_path = if is_settings_file(path) {
+        "--conf"
+    } else {
+        "--"
+    };
+    let words = options.iter().map(OsString::from);
+    let own = parser_of_options::<NodeArgs>()
+        .try_get_matches_from(words.chain([before_path.into(), path.into()]))
+        .and_then(|matches| NodeArgs::from_arg_matches(&matches))
+        .map_err(|error| error.to_string())?;
+    Ok(CommonArgs {
+        depth: own.depth,
+        needs: Needs::of_recover(false),
+        ..own
+            .store
+            .resolve(Grouping::OneStore, Language::from_tag(&own.language))?
+    })
 }
 
 /// Reads the summaries in the file at `path`. There are none if it is a folder, a pipe, or an
 /// archive of a store.
-pub fn summaries_in_file(args: &Args, path: &Path) -> Result<Vec<Saved>, String> {
+pub fn summaries_in_file(args: &CommonArgs, path: &Path) -> Result<Vec<Saved>, String> {
     /// A larger archive is taken for a store, because a look into it would take long.
     const MAX_ARCHIVE_BYTES: u64 = 16 << 20;
     let size = path.metadata().map_or(0, |meta| meta.len());
@@ -68,7 +80,7 @@ pub fn summaries_in_file(args: &Args, path: &Path) -> Result<Vec<Saved>, String>
     Ok(summaries)
 }
 
-pub fn explain(args: &Args, why: &Explanation) -> String {
+pub fn explain(args: &CommonArgs, why: &Explanation) -> String {
     explain_why_not_comparable(why, args.language)
 }
 
@@ -80,7 +92,7 @@ pub fn failure(node: &str, why: String) -> Explanation {
 /// A node whose files are on this host.
 pub struct OpenNode {
     pub name: String,
-    pub args: Args,
+    pub args: CommonArgs,
     pub node: ClusterNode,
     /// True if this run repairs all nodes, and so will replace the marks for `guard`.
     pub is_being_repaired: bool,
@@ -91,7 +103,7 @@ pub struct OpenNode {
 impl OpenNode {
     pub fn open(
         name: &str,
-        mut args: Args,
+        mut args: CommonArgs,
         progress: &mut dyn FnMut(Progress),
     ) -> peer::Result<Self> {
         let analysis = input::open_for_command(&mut args).map_err(|why| failure(name, why))?;
@@ -102,7 +114,7 @@ impl OpenNode {
 
     pub fn new(
         name: &str,
-        args: Args,
+        args: CommonArgs,
         analysis: Analysis,
         progress: &mut dyn FnMut(Progress),
     ) -> peer::Result<Self> {

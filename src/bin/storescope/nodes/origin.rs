@@ -1,7 +1,7 @@
 //! Identifies the files of a node, so that a comparison notices a node that is given twice, by
 //! whatever path, host name or summary.
 
-use crate::args::Args;
+use crate::args::CommonArgs;
 use crate::clock::BOOT_ID;
 use sha2::{Digest, Sha256};
 use std::fs::{self, Metadata};
@@ -17,7 +17,7 @@ pub fn of_store(store: &Store) -> Option<String> {
 }
 
 /// Returns `None` unless the input is one regular file.
-pub fn of_archive(args: &Args) -> Option<String> {
+pub fn of_archive(args: &CommonArgs) -> Option<String> {
     of_path(&args.path).filter(|_| args.path.is_file())
 }
 

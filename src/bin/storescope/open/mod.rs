@@ -16,38 +16,78 @@ mod page;
 mod server;
 mod worker_process;
 
-use super::args::Args;
-use super::commands::capsule;
-use super::exit::{fail, usage_error};
-use super::terminal;
+use crate::commands::capsule;
+use crate::exit::fail;
+use crate::node_address::ConnectionOptions;
+use crate::paths::Grouping;
+use crate::store_options::{StoreArgs, paths_help};
+use crate::terminal;
+use clap::builder::Resettable;
 use nodes::ServedNodes;
 use std::process::ExitCode;
+use storescope_language::Language;
 use storescope_model::broker::RecoveryOptions;
 
-pub use worker_process::serve_requests;
+const DETAILS: &str = "\
+Examples:
+  storescope open /data/store
+  storescope open k1:/data k2:/data k3:/data
+  storescope open
 
-/// Prints the URL of the page and serves it until the process is stopped.
-pub fn run(args: &Args) -> ExitCode {
-    if args.open.is_without_store && args.options != RecoveryOptions::default() {
-        return usage_error("store options need a PATH");
-    }
-    let page = match capsule::standalone_page() {
-        Ok(page) => page,
-        Err(error) => return fail(&error),
-    };
-    let nodes = match ServedNodes::open(args) {
-        Ok(nodes) => nodes,
-        Err(error) => return usage_error(&error),
-    };
-    match serve_page(args, page, nodes) {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(error) => fail(&error.to_string()),
+Several nodes are named as for `replicas`.";
+
+/// Serve the page on this machine, for one store or several nodes
+#[derive(clap::Args)]
+#[command(override_usage = "storescope open [PATH]... [OPTIONS]")]
+#[command(after_long_help = DETAILS)]
+#[command(mut_arg("paths", |paths| paths.help(paths_help(", or another node"))
+    .required_unless_present(Resettable::Reset)))]
+pub struct OpenArgs {
+    /// The port to listen on [default: any free port]
+    #[arg(long, value_name = "N", value_parser = parse_port)]
+    port: Option<u16>,
+    #[command(flatten)]
+    connection: ConnectionOptions,
+    #[command(flatten)]
+    store: StoreArgs,
+    /// True in a child process, which answers the requests of one web worker in the browser.
+    #[arg(skip)]
+    pub is_worker: bool,
+}
+
+impl OpenArgs {
+    pub fn run(self, language: Language) -> Result<ExitCode, String> {
+        const ANY_FREE_PORT: u16 = 0;
+        let mut args = self.store.resolve(Grouping::Stores, language)?;
+        args.connect_with(&self.connection)?;
+        if self.is_worker {
+            return Ok(worker_process::serve_requests(&args.paths));
+        }
+        if args.paths.is_empty() && args.options != RecoveryOptions::default() {
+            return Err("store options need a PATH".to_owned());
+        }
+        let page = match capsule::standalone_page() {
+            Ok(page) => page,
+            Err(error) => return Ok(fail(&error)),
+        };
+        let nodes = ServedNodes::open(&args)?;
+        Ok(
+            match serve_page(self.port.unwrap_or(ANY_FREE_PORT), page, nodes) {
+                Ok(()) => ExitCode::SUCCESS,
+                Err(error) => fail(&error.to_string()),
+            },
+        )
     }
 }
 
+fn parse_port(text: &str) -> Result<u16, String> {
+    text.parse()
+        .map_err(|_| format!("--port takes a number up to 65535, and got {text}"))
+}
+
 /// Binds the port, prints the URL and serves `page`.
-fn serve_page(args: &Args, page: &'static str, nodes: ServedNodes) -> std::io::Result<()> {
-    let listener = server::bind_loopback(args.open.port)?;
+fn serve_page(port: u16, page: &'static str, nodes: ServedNodes) -> std::io::Result<()> {
+    let listener = server::bind_loopback(port)?;
     let port = listener.local_addr()?.port();
     let token = random_token()?;
     let fragment = initial_url_fragment(&nodes);

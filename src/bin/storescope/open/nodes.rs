@@ -2,7 +2,7 @@
 //! the page is served, so that errors and the prompts of ssh appear in the terminal.
 
 use super::worker_process::HostSettings;
-use crate::args::Args;
+use crate::args::CommonArgs;
 use crate::commands::{cluster_screen, replicas};
 use crate::node_address::Address;
 use crate::nodes::open::{arguments, shared_options};
@@ -24,7 +24,7 @@ pub struct ServedStore {
 }
 
 impl ServedStore {
-    fn new(name: String, args: &Args) -> Self {
+    fn new(name: String, args: &CommonArgs) -> Self {
         Self {
             route: Route {
                 asked: args.options.clone(),
@@ -48,8 +48,8 @@ pub struct ServedNodes {
 }
 
 impl ServedNodes {
-    pub fn open(args: &Args) -> Result<Self, String> {
-        if args.open.is_without_store {
+    pub fn open(args: &CommonArgs) -> Result<Self, String> {
+        if args.paths.is_empty() {
             return Ok(Self::default());
         }
         let all_paths: Vec<_> = [&args.paths]
@@ -76,7 +76,7 @@ impl ServedNodes {
     }
 
     fn compare<'p>(
-        args: &Args,
+        args: &CommonArgs,
         named: impl Iterator<Item = (String, &'p Vec<PathBuf>)>,
     ) -> Result<Self, String> {
         let (mut stores, mut nodes, mut peers) = (Vec::new(), Vec::new(), Vec::new());
@@ -120,7 +120,7 @@ impl ServedNodes {
 }
 
 /// Returns the arguments for a node on this host. The paths in `--conf` are the first node's.
-fn arguments_of_node(args: &Args, paths: &[PathBuf]) -> Result<Args, String> {
+fn arguments_of_node(args: &CommonArgs, paths: &[PathBuf]) -> Result<CommonArgs, String> {
     if let [path] = paths
         && is_settings_file(path)
     {

@@ -1,11 +1,11 @@
 //! The child process of `guard`. It reports its decision before it does any slower work.
 
+use super::args::GuardedStore;
 use super::message::{Wording, paths_of};
 use super::replica_check::AwaitedLog;
 use super::target::Gaps;
 use super::undecided::FoundStore;
 use super::{Report, open_files, patience, repair, saved, target};
-use crate::args::Args;
 use crate::commands::repair::unattended::Repairer;
 use crate::exit::await_parent;
 use crate::marks::{self, Mark};
@@ -60,7 +60,7 @@ impl From<String> for Failure {
 }
 
 /// Checks the store. This ends the process, because the parent prints every note.
-pub fn run(args: &Args) -> ! {
+pub fn run(args: &GuardedStore) -> ! {
     patience::report_progress();
     if let Some(store) = FoundStore::of_parent() {
         if let Some(token) = store.token() {
@@ -91,20 +91,20 @@ pub(super) fn send(report: &Report) {
     }
 }
 
-fn check(mut args: Args) -> Result<Round, Failure> {
+fn check(mut args: GuardedStore) -> Result<Round, Failure> {
     // Reading the settings may hang or crash too.
-    send(&Report::Found(FoundStore::given(&args.paths)));
+    send(&Report::Found(FoundStore::given(&args.common.paths)));
     let completed = target::complete(&mut args);
     if completed.is_err() {
         // The hold needs no analysis, but completing the repair would.
         args.guard.repair_folder = None;
     }
     // This comes first, because a half-repaired store may fail its analysis.
-    if let Some(round) = settle_interrupted_repair(&args, Mark::in_directories(&args.paths)) {
+    if let Some(round) = settle_interrupted_repair(&args, Mark::in_directories(&args.common.paths)) {
         return completed.map(|_| round);
     }
     let unread = completed.iter().flat_map(|gaps| &gaps.unread_directories);
-    let directories = args.paths.iter().chain(unread);
+    let directories = args.common.paths.iter().chain(unread);
     send(&Report::Found(FoundStore::without_mark(directories)));
     let gaps = completed?;
     for doubt in &gaps.doubts {
@@ -115,10 +115,10 @@ fn check(mut args: Args) -> Result<Round, Failure> {
     analyse(args, &gaps)
 }
 
-fn analyse(mut args: Args, gaps: &Gaps) -> Result<Round, Failure> {
+fn analyse(mut args: GuardedStore, gaps: &Gaps) -> Result<Round, Failure> {
     let paths = paths_of(&args).join(", ");
     let undo_folder = args.guard.repair_folder.as_ref();
-    let repairer = undo_folder.map(|folder| Repairer::before_analysis(&args, folder));
+    let repairer = undo_folder.map(|folder| Repairer::before_analysis(&args.common, folder));
     let Some(analysis) = open_unless_new(&mut args)? else {
         require_no_blind_spot(gaps)?;
         report_empty_voter(&args, &Store::default())?;
@@ -126,7 +126,7 @@ fn analyse(mut args: Args, gaps: &Gaps) -> Result<Round, Failure> {
             true => keys::GUARD_NEW,
             false => keys::GUARD_NOTHING_READ,
         };
-        let line = args.language.plain(key, &facts! { paths = paths });
+        let line = args.common.language.plain(key, &facts! { paths = paths });
         send(&Report::Start(line));
         return Ok(Round::Decided);
     };
@@ -145,7 +145,7 @@ fn require_no_blind_spot(gaps: &Gaps) -> Result<(), String> {
 
 /// Reports the decision, and then does the slower work: the advice, the capsule and the repair.
 fn decide(
-    args: &Args,
+    args: &GuardedStore,
     mut analysis: Analysis,
     gaps: &Gaps,
     repairer: Option<Repairer>,
@@ -155,7 +155,7 @@ fn decide(
     }
     let quick = analysis.guard();
     let outcome = quick.startup(&mut drop);
-    let outcome = outcome.map_err(|error| Failure::of_request(&error, &args.options))?;
+    let outcome = outcome.map_err(|error| Failure::of_request(&error, &args.common.options))?;
     require_result(args, &analysis, outcome)?;
     let mut verdict = quick.verdict(&mut drop).map_err(text_of)?;
     let boot = clock::last_boot();
@@ -195,11 +195,11 @@ fn decide(
             report_empty_voter(args, analysis.store())?;
         }
         // A file that was not read may hide a truncation.
-        failed_reads::require_none(analysis.store(), args.language)?;
+        failed_reads::require_none(analysis.store(), args.common.language)?;
         require_no_blind_spot(gaps)?;
         wording.require_all_checks()?;
         if quick.has_crashed().map_err(text_of)? {
-            open_files::require_enough(&analysis, outcome, args.language)?;
+            open_files::require_enough(&analysis, outcome, args.common.language)?;
         }
         let has_doubts = !gaps.doubts.is_empty();
         report_start(&wording, decision, has_doubts, &quick, &analysis)
@@ -221,20 +221,21 @@ fn decide(
 }
 
 fn save_capsule(
-    args: &Args,
+    args: &GuardedStore,
     quick: &GuardAnalysis,
     analysis: &mut Analysis,
     is_held: bool,
 ) -> Result<(), String> {
-    let language = args.language;
+    let language = args.common.language;
     let folder = match &args.guard.save_folder {
         Some(folder) if is_held || quick.has_crashed().map_err(text_of)? => folder,
         _ => return Ok(()),
     };
-    let capsule = saved::save_once(args, quick, analysis, folder, is_held).map_err(|why| {
-        let path = folder.display().to_string();
-        language.plain(keys::GUARD_NOT_SAVED, &facts! { path = path, why = why })
-    })?;
+    let capsule =
+        saved::save_once(&args.common, quick, analysis, folder, is_held).map_err(|why| {
+            let path = folder.display().to_string();
+            language.plain(keys::GUARD_NOT_SAVED, &facts! { path = path, why = why })
+        })?;
     if is_held {
         let facts = facts! { path = capsule.display().to_string() };
         send(&Report::Details(vec![
@@ -245,7 +246,7 @@ fn save_capsule(
 }
 
 /// Returns `None` if there is no mark of an unfinished repair, or if a token accepts it.
-fn settle_interrupted_repair(args: &Args, mark: Option<Mark>) -> Option<Round> {
+fn settle_interrupted_repair(args: &GuardedStore, mark: Option<Mark>) -> Option<Round> {
     let mark = mark.filter(|mark| !args.guard.accepted.tokens.contains(&mark.token))?;
     let mark = match &args.guard.repair_folder {
         Some(folder) => mark.with_undo_file_from(folder),
@@ -260,19 +261,22 @@ fn settle_interrupted_repair(args: &Args, mark: Option<Mark>) -> Option<Round> {
 
 /// Opens the store, or returns `None` if it has no files. A directory that does not exist yet is
 /// left out, because the broker creates it.
-fn open_unless_new(args: &mut Args) -> Result<Option<Analysis>, Failure> {
-    if args.host.is_none() {
-        args.paths.retain(|path| path.try_exists().unwrap_or(true));
+fn open_unless_new(args: &mut GuardedStore) -> Result<Option<Analysis>, Failure> {
+    if args.common.host.is_none() {
+        args.common
+            .paths
+            .retain(|path| path.try_exists().unwrap_or(true));
         // A new disk does not show yet to which broker it belongs.
-        let mut used = args.paths.clone();
+        let mut used = args.common.paths.clone();
         used.retain(|path| host::has_files(path));
         paths::require_one_broker(&used)?;
     }
-    let Some(first) = args.paths.first() else {
+    let Some(first) = args.common.paths.first() else {
         return Ok(None);
     };
-    args.path = first.clone();
-    let analysis = input::open_for_command(args).map_err(|why| blame_store_option(args, why))?;
+    args.common.path = first.clone();
+    let analysis =
+        input::open_for_command(&mut args.common).map_err(|why| blame_store_option(args, why))?;
     let store = analysis.store();
     if store.files().next().is_some() || input::has_misplaced_log(analysis.opened()) {
         return Ok(Some(analysis));
@@ -282,21 +286,25 @@ fn open_unless_new(args: &mut Args) -> Result<Option<Analysis>, Failure> {
     if let Some((_, error)) = unlisted.find(|(path, _)| path.name() != "lost+found") {
         return Err(error.to_string().into());
     }
-    failed_reads::require_none(store, args.language)?;
+    failed_reads::require_none(store, args.common.language)?;
     Ok(None)
 }
 
 /// If the files can be listed, only `--store` can have kept them from being opened.
-fn blame_store_option(args: &Args, why: String) -> Failure {
-    if args.options.store.is_some() && input::list_files(&args.paths).is_ok() {
+fn blame_store_option(args: &GuardedStore, why: String) -> Failure {
+    if args.common.options.store.is_some() && input::list_files(&args.common.paths).is_ok() {
         return Failure::WrongArgument(why);
     }
     Failure::Other(why)
 }
 
 /// Fails unless the simulated startup is that of the one broker whose files these are.
-fn require_result(args: &Args, analysis: &Analysis, outcome: &Outcome) -> Result<(), String> {
-    let (opened, language) = (analysis.opened(), args.language);
+fn require_result(
+    args: &GuardedStore,
+    analysis: &Analysis,
+    outcome: &Outcome,
+) -> Result<(), String> {
+    let (opened, language) = (analysis.opened(), args.common.language);
     if outcome.end.kind == EndKind::Unreadable {
         let summary = summary(outcome, None, &[], language);
         let mut cause = summary.cause.unwrap_or(summary.headline);
@@ -305,7 +313,7 @@ fn require_result(args: &Args, analysis: &Analysis, outcome: &Outcome) -> Result
         }
         return Err(cause.to_string());
     }
-    let is_ambiguous = opened.stores.len() > 1 && args.options.store.is_none();
+    let is_ambiguous = opened.stores.len() > 1 && args.common.options.store.is_none();
     if is_ambiguous || opened.capsule.is_some() {
         return Err(language.plain(keys::GUARD_NOT_ONE_STORE, &facts! {}));
     }
@@ -314,7 +322,7 @@ fn require_result(args: &Args, analysis: &Analysis, outcome: &Outcome) -> Result
 
 /// A token for the store's own loss accepts starting without another leader too.
 fn is_accepted(
-    args: &Args,
+    args: &GuardedStore,
     outcome: &Outcome,
     verdict: &GuardVerdict,
     unseen: &UnseenLoss,
@@ -329,7 +337,7 @@ fn is_accepted(
 
 /// Returns the logs that another node must lead, unless a token accepts starting without one.
 fn awaited_logs(
-    args: &Args,
+    args: &GuardedStore,
     analysis: &Analysis,
     outcome: &Outcome,
     verdict: &GuardVerdict,
@@ -365,9 +373,12 @@ fn report_condition(wording: &Wording<'_>, analysis: &Analysis) {
 }
 
 /// A first startup looks the same, so this neither holds the node nor is a warning.
-fn report_empty_voter(args: &Args, store: &Store) -> Result<(), String> {
-    if Analysis::is_empty_voter(store, &args.options).map_err(text_of)? {
-        let sentence = args.language.plain(keys::GUARD_EMPTY_VOTER, &facts! {});
+fn report_empty_voter(args: &GuardedStore, store: &Store) -> Result<(), String> {
+    if Analysis::is_empty_voter(store, &args.common.options).map_err(text_of)? {
+        let sentence = args
+            .common
+            .language
+            .plain(keys::GUARD_EMPTY_VOTER, &facts! {});
         send(&Report::Condition(sentence));
     }
     Ok(())

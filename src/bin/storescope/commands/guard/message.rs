@@ -1,11 +1,9 @@
 //! The lines in which `guard` states its decision. They are not wrapped, because they go to a log.
 
+use super::args::{ACCEPT_VARIABLE, GuardedStore};
 use super::checker::text_of;
 use super::replica_check::AwaitedLog;
 use super::{AwaitedLeader, Hold};
-use crate::args::Args;
-use crate::flags;
-use crate::guard_options::ACCEPT_VARIABLE;
 use crate::store_options::names_the_store;
 use std::path::Path;
 use std::slice;
@@ -22,7 +20,7 @@ const MAX_NAMED_LOGS: usize = 5;
 
 /// Words the verdict on one store.
 pub struct Wording<'w> {
-    pub args: &'w Args,
+    pub args: &'w GuardedStore,
     pub outcome: &'w Outcome,
     pub verdict: &'w GuardVerdict,
     /// The logs that another node must lead, by the names that the other nodes know.
@@ -32,7 +30,7 @@ pub struct Wording<'w> {
 
 impl Wording<'_> {
     fn plain(&self, key: &str, facts: &Facts) -> String {
-        self.args.language.plain(key, facts)
+        self.args.common.language.plain(key, facts)
     }
 
     /// Returns the text `key`, followed by what was checked and under which version.
@@ -48,22 +46,27 @@ impl Wording<'_> {
         facts.extend(
             (self.outcome.installed_jar()).map_or(facts! {}, |jar| facts! { jar = jar.to_owned() }),
         );
-        let checked = match self.args.options.release {
+        let checked = match self.args.common.options.release {
             Some(_) => keys::GUARD_CHECKED,
             None => keys::GUARD_CHECKED_AS_INFERRED,
         };
-        let sentence = |key| self.args.language.sentence(key, &facts);
+        let sentence = |key| self.args.common.language.sentence(key, &facts);
         let mut line = sentence(key);
         if self.verdict.destruction.hidden_messages() > 0 && !self.verdict.only_hides() {
             line = line.then(sentence(keys::GUARD_ALSO_HIDES));
         }
         for (key, n) in self.further_losses() {
-            line = line.then(self.args.language.sentence(key, &facts! { n = n }));
+            line = line.then(self.args.common.language.sentence(key, &facts! { n = n }));
         }
         line = line.then(sentence(checked));
         if let Some(tested) = broker.stand_in() {
             let facts = facts! { rules = tested };
-            line = line.then(self.args.language.sentence(keys::GUARD_UNTESTED, &facts));
+            line = line.then(
+                self.args
+                    .common
+                    .language
+                    .sentence(keys::GUARD_UNTESTED, &facts),
+            );
         }
         line.to_string()
     }
@@ -90,7 +93,7 @@ impl Wording<'_> {
     pub fn doubts(&self) -> Vec<String> {
         let findings = self.verdict.doubts.iter();
         let mut doubts =
-            Vec::from_iter(findings.map(|it| self.args.language.finding(it).to_string()));
+            Vec::from_iter(findings.map(|it| self.args.common.language.finding(it).to_string()));
         if self.verdict.lost_on_master.is_some_and(|it| !it.has_slave) {
             doubts.push(self.plain(keys::GUARD_MAY_HAVE_SLAVE, &facts! {}));
         }
@@ -135,7 +138,7 @@ impl Wording<'_> {
     pub fn outages(&self) -> Vec<String> {
         let findings = self.verdict.outages();
         findings
-            .map(|finding| self.args.language.finding(finding).to_string())
+            .map(|finding| self.args.common.language.finding(finding).to_string())
             .collect()
     }
 
@@ -189,7 +192,7 @@ impl Wording<'_> {
             key,
             keys::GUARD_HELD_MASTER | keys::GUARD_HELD_MASTER_UNCOUNTED
         ) {
-            let language = self.args.language;
+            let language = self.args.common.language;
             accept = format!("{} {accept}", language.text(keys::GUARD_ACCEPT_IF_REPAIRED));
         }
         Hold {
@@ -217,7 +220,7 @@ impl Wording<'_> {
 
     /// What the files show comes first, so that its token stays the same after a reboot.
     pub fn hold_without_leader(&self) -> Hold {
-        let (verdict, language) = (self.verdict, self.args.language);
+        let (verdict, language) = (self.verdict, self.args.common.language);
         let unseen = self
             .unseen
             .as_ref()
@@ -280,7 +283,7 @@ impl Wording<'_> {
         // They do not decide a hold, and are many, where one log has all topics.
         let is_listed = self.outcome.broker.has_partitions() || destruction.user_messages == 0;
         Vec::from_iter(parts.chain(internal.filter(|_| is_listed)))
-            .join(self.args.language.text(keys::GUARD_SEPARATOR))
+            .join(self.args.common.language.text(keys::GUARD_SEPARATOR))
     }
 
     fn named_logs(&self) -> String {
@@ -301,14 +304,14 @@ impl Wording<'_> {
         let outcome = analysis.outcome(&mut drop).map_err(text_of)?;
         analysis.plans(&mut drop).map_err(text_of)?;
         let invocation = self.invocation(&self.verdict.token());
-        let language = self.args.language;
+        let language = self.args.common.language;
         Ok(analysis.with_diagnosis(&outcome, |diagnosed| {
             diagnosed.summary(&[], language, &invocation)
         }))
     }
 
     fn causes(&self, summary: &Summary) -> Vec<String> {
-        let label = self.args.language.text(keys::SCREEN_CAUSE);
+        let label = self.args.common.language.text(keys::SCREEN_CAUSE);
         let causes = summary.causes.iter();
         Vec::from_iter(causes.map(|cause| format!("{label}: {}", cause.sentence)))
     }
@@ -353,25 +356,32 @@ impl Wording<'_> {
     /// in the supervisor's directory.
     fn invocation(&self, token: &str) -> Invocation {
         let option = |[option, value]: &[String; 2]| {
-            let value = match option.strip_prefix("--") == Some(flags::CONF) {
+            let value = match option == "--conf" {
                 true => absolute(Path::new(value)),
                 false => value.clone(),
             };
             (option.clone(), value)
         };
-        let options = self.args.store_options.as_chunks().0.iter();
+        let options = self.args.common.store_options.as_chunks().0.iter();
         Invocation {
             paths: paths_of(self.args),
             options: options.map(option).collect(),
-            is_named_by_settings: names_the_store(&self.args.store_options, &self.args.paths),
+            is_named_by_settings: names_the_store(
+                &self.args.common.store_options,
+                &self.args.common.paths,
+            ),
             undo_file: format!("undo-{token}.zip"),
             ..Invocation::default()
         }
     }
 }
 
-pub fn paths_of(args: &Args) -> Vec<String> {
-    args.paths.iter().map(|path| absolute(path)).collect()
+pub fn paths_of(args: &GuardedStore) -> Vec<String> {
+    args.common
+        .paths
+        .iter()
+        .map(|path| absolute(path))
+        .collect()
 }
 
 fn absolute(path: &Path) -> String {

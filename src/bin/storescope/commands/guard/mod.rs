@@ -6,6 +6,7 @@
 //!
 //! | module | responsibility |
 //! |---|---|
+//! | `args` | Defines and validates the options. |
 //! | `broker_command` | Reads the settings file and the jars from the broker's command. |
 //! | `target` | Finds the store, its settings and its version. |
 //! | `checker` | Analyses the store in the child process. |
@@ -17,6 +18,7 @@
 //! | `replica_check` | Runs the command of `--check-replicas`. |
 //! | `saved` | Keeps a bounded number of capsules in the `--save` folder. |
 
+mod args;
 mod broker_command;
 mod checker;
 mod message;
@@ -28,11 +30,11 @@ mod saved;
 mod target;
 mod undecided;
 
-use crate::args::Args;
+pub use args::GuardArgs;
+
 use crate::exit::usage_error;
-use crate::flags;
-use crate::guard_options::GuardOptions;
 use crate::terminal::{print_error, print_notes, print_stderr_line};
+use args::GuardedStore;
 use patience::{LONGEST_TIMEOUT, Patience};
 use replica_check::{AwaitedLog, ReplicaCheck};
 use serde::{Deserialize, Serialize};
@@ -111,7 +113,7 @@ type RunningCheck = io::Result<JoinHandle<io::Result<bool>>>;
 
 /// What the reports of the child process amount to.
 struct CheckResult<'a> {
-    args: &'a Args,
+    args: &'a GuardedStore,
     patience: Patience,
     is_ready: bool,
     wrong_argument: Option<String>,
@@ -133,7 +135,7 @@ struct CheckResult<'a> {
 }
 
 /// Checks the store, and then starts the broker or exits with [`EXIT_HELD`].
-pub fn run(args: &Args) -> ExitCode {
+fn run(args: &GuardedStore) -> ExitCode {
     if args.guard.is_checker {
         checker::run(args);
     }
@@ -224,7 +226,7 @@ impl CheckResult<'_> {
     /// Holds the startup if the child has died while it was writing.
     fn hold_if_half_repaired(&mut self) {
         if self.is_writing {
-            let text = |key| self.args.language.plain(key, &facts! {});
+            let text = |key| self.args.common.language.plain(key, &facts! {});
             let (lines, accept) = (
                 vec![text(keys::ALL_NODES_HELD)],
                 text(keys::GUARD_REPAIR_DIED),
@@ -251,7 +253,11 @@ impl CheckResult<'_> {
         let token = self.unchecked_token.as_ref();
         if !token.is_some_and(|token| options.accepted.tokens.contains(token)) {
             let reasons = std::mem::take(&mut self.failures);
-            let hold = undecided::hold(self.args.language, &reasons, token.map(String::as_str));
+            let hold = undecided::hold(
+                self.args.common.language,
+                &reasons,
+                token.map(String::as_str),
+            );
             self.add(Report::Hold(hold));
         }
     }
@@ -282,7 +288,12 @@ impl CheckResult<'_> {
             Ok(false) => self.add(Report::Hold(awaited.hold)),
             Err(error) => {
                 let facts = facts! { why = error.to_string() };
-                (self.doubts).push(self.args.language.plain(keys::GUARD_NO_SHELL, &facts));
+                (self.doubts).push(
+                    self.args
+                        .common
+                        .language
+                        .plain(keys::GUARD_NO_SHELL, &facts),
+                );
                 if !self.args.guard.starts_undecided {
                     self.add(Report::Hold(awaited.hold));
                 }
@@ -291,7 +302,7 @@ impl CheckResult<'_> {
     }
 
     fn print(&self) {
-        let language = self.args.language;
+        let language = self.args.common.language;
         let line = self.start_line.iter().chain(&self.condition);
         let line = Vec::from_iter(line.map(String::as_str));
         if !line.is_empty() {
@@ -317,16 +328,16 @@ impl CheckResult<'_> {
 /// Collects the child's reports until it exits or the time is up. The error says why the check did
 /// not run to its end. With an `unchecked` store, the child only reports its token.
 fn supervise_checker(
-    args: &Args,
+    args: &GuardedStore,
     unchecked: Option<&FoundStore>,
     result: &mut CheckResult<'_>,
 ) -> Result<(), String> {
-    let language = args.language;
+    let language = args.common.language;
     let failed = |error: io::Error| {
         language.plain(keys::GUARD_NO_PROCESS, &facts! { why = error.to_string() })
     };
     exit_on_termination_signal().map_err(failed)?;
-    let (mut child, reports) = spawn_checker(&args.guard, unchecked).map_err(failed)?;
+    let (mut child, reports) = spawn_checker(unchecked).map_err(failed)?;
     loop {
         let report = match reports.recv_timeout(result.time_left()) {
             Ok(report) => report,
@@ -390,15 +401,13 @@ fn exit_on_termination_signal() -> io::Result<()> {
 
 /// Starts this program again as the checker. Its standard input closes when this process ends.
 fn spawn_checker(
-    options: &GuardOptions,
     unchecked: Option<&FoundStore>,
 ) -> io::Result<(Child, Receiver<Report>)> {
     let mut command = Command::new(std::env::current_exe()?);
     FoundStore::pass(unchecked, &mut command)?;
     let mut child = command
-        .args(&options.checker_arguments)
-        .args([format!("--{}", flags::READER), "--".to_owned()])
-        .args(&options.command)
+        .arg("--reader")
+        .args(std::env::args_os().skip(1))
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .spawn()?;

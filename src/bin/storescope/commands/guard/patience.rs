@@ -1,8 +1,8 @@
 //! Decides how long `guard` waits for its child process, and lets the child show its progress.
 
 use super::Report;
+use super::args::WAIT_LIMIT;
 use super::checker::send;
-use crate::guard_options::WAIT_LIMIT;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};

@@ -1,8 +1,8 @@
 //! Runs `--repair` in the child process, and deals with a repair that was interrupted.
 
+use super::args::GuardedStore;
 use super::checker::{send, text_of};
 use super::{Hold, Report};
-use crate::args::Args;
 use crate::commands::repair::unattended::{self, Repairer, revert_command};
 use crate::exit::await_parent;
 use crate::marks::{Mark, RepairKind};
@@ -16,12 +16,12 @@ use storescope_view::results::plans::instructions;
 /// Applies the advised repair unless it needs an operator. Returns true if the store may have
 /// changed, so that the decision must be made again.
 pub fn apply_advised(
-    args: &Args,
+    args: &GuardedStore,
     analysis: &Analysis,
     verdict: &GuardVerdict,
     repairer: Repairer,
 ) -> Result<bool, String> {
-    let language = args.language;
+    let language = args.common.language;
     let repair = match analysis.unattended_repair(verdict).map_err(text_of)? {
         None => return Ok(false),
         Some(Ok(repair)) => repair,
@@ -33,7 +33,7 @@ pub fn apply_advised(
             return Ok(false);
         }
     };
-    match repairer.apply(args, analysis, &repair, &stop_the_clock) {
+    match repairer.apply(&args.common, analysis, &repair, &stop_the_clock) {
         Ok(undo) => {
             let steps = instructions(&repair.plan, language);
             let mut lines = vec![repaired_line(args, keys::GUARD_REPAIRED, &undo)];
@@ -53,8 +53,8 @@ pub fn apply_advised(
 
 /// Holds the startup, and then completes the repair if `--repair` began it and is given again.
 /// Returns true if that has succeeded.
-pub fn hold_or_complete(args: &Args, mark: &Mark) -> bool {
-    let text = |(key, facts)| args.language.plain(key, &facts);
+pub fn hold_or_complete(args: &GuardedStore, mark: &Mark) -> bool {
+    let text = |(key, facts)| args.common.language.plain(key, &facts);
     let undo = mark
         .undo_file
         .as_deref()
@@ -64,7 +64,7 @@ pub fn hold_or_complete(args: &Args, mark: &Mark) -> bool {
         text(mark.ways_out()),
     ];
     let alone = undo.filter(|_| mark.kind != RepairKind::AllNodes);
-    lines.extend(alone.map(|undo| revert_command(args, undo)));
+    lines.extend(alone.map(|undo| revert_command(&args.common, undo)));
     lines.push(text(mark.last_resort()));
     let accept = text((keys::ALL_NODES_ACCEPT, facts! { token = &mark.token }));
     send(&Report::Hold(Hold { lines, accept }));
@@ -73,7 +73,7 @@ pub fn hold_or_complete(args: &Args, mark: &Mark) -> bool {
         return false;
     };
     stop_the_clock();
-    let completed = unattended::complete(args, undo);
+    let completed = unattended::complete(&args.common, undo);
     match &completed {
         Ok(()) => send(&Report::Repaired(vec![repaired_line(
             args,
@@ -81,7 +81,7 @@ pub fn hold_or_complete(args: &Args, mark: &Mark) -> bool {
             undo,
         )])),
         Err(error) => {
-            report_failure(args, error.text(args.language));
+            report_failure(args, error.text(args.common.language));
             send(&Report::RepairFailed);
         }
     }
@@ -94,14 +94,16 @@ fn stop_the_clock() {
     await_parent();
 }
 
-fn repaired_line(args: &Args, key: &str, undo: &Path) -> String {
-    args.language
+fn repaired_line(args: &GuardedStore, key: &str, undo: &Path) -> String {
+    args.common
+        .language
         .plain(key, &facts! { path = undo.display().to_string() })
 }
 
-fn report_failure(args: &Args, why: String) {
+fn report_failure(args: &GuardedStore, why: String) {
     send(&Report::Doubt(
-        args.language
+        args.common
+            .language
             .plain(keys::GUARD_REPAIR_FAILED, &facts! { why = why }),
     ));
 }

@@ -6,10 +6,11 @@
 //! ```
 
 use super::checker::text_of;
-use crate::args::Args;
+use crate::args::CommonArgs;
 use crate::clock::now_ms;
 use crate::commands::capsule::pack_and_write;
-use crate::output_file::ensure_outside_stores;
+use crate::companion_files::CapsuleFiles;
+use crate::output_file::{OutputRules, ensure_outside_stores};
 use sha2::{Digest, Sha256};
 use std::path::{Path, PathBuf};
 use std::{fs, io};
@@ -70,7 +71,7 @@ impl CapsuleName {
 /// Saves a redacted capsule unless the folder has one for this state of the store, and returns its
 /// path. `quick` identifies that state, so `analysis` does no work for a capsule that exists.
 pub fn save_once(
-    args: &Args,
+    args: &CommonArgs,
     quick: &GuardAnalysis,
     analysis: &mut Analysis,
     folder: &Path,
@@ -84,9 +85,12 @@ pub fn save_once(
     }
     let name = CapsuleName::after(names.last(), now_ms().unwrap_or(0), state, is_held);
     let path = folder.join(name.file_name());
-    let mut redacted = args.clone();
-    redacted.unredacted = false;
-    pack_and_write(&redacted, analysis, &path, None)?;
+    let redacted = OutputRules {
+        is_private: false,
+        ..args.output_rules()
+    };
+    let files = CapsuleFiles::admit(redacted, &args.paths, &path)?;
+    pack_and_write(args, analysis, &files, None)?;
     while let Some(surplus) = take_surplus(&mut names) {
         remove_capsule(&folder.join(surplus.file_name())).map_err(text_of)?;
     }
@@ -101,7 +105,7 @@ fn take_surplus(earlier: &mut Vec<CapsuleName>) -> Option<CapsuleName> {
 }
 
 /// Creates the folder and its missing parents. Each is checked before it is created.
-fn create_outside_stores(args: &Args, folder: &Path) -> Result<(), String> {
+fn create_outside_stores(args: &CommonArgs, folder: &Path) -> Result<(), String> {
     let is_missing = |it: &&Path| !it.as_os_str().is_empty() && !it.exists();
     let missing = Vec::from_iter(folder.ancestors().take_while(is_missing));
     for ancestor in missing.into_iter().rev() {

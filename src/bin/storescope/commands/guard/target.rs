@@ -1,11 +1,11 @@
 //! Completes the arguments of `guard` from the broker's command: the settings, the directories and
 //! the version. Given options win.
 
+use super::args::GuardedStore;
 use super::broker_command::BrokerCommand;
 use super::checker::Failure;
-use crate::args::Args;
+use crate::host;
 use crate::settings_file::{SettingsFile, apply_version, version_among};
-use crate::{flags, host};
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 use storescope_bytes::store::Store;
@@ -27,24 +27,28 @@ pub struct Gaps {
 }
 
 /// Fills in `args`. The error says why there is nothing to check.
-pub fn complete(args: &mut Args) -> Result<Gaps, Failure> {
-    require_known_version(&args.options)?;
+pub fn complete(args: &mut GuardedStore) -> Result<Gaps, Failure> {
+    require_known_version(&args.common.options)?;
     let command = BrokerCommand::parse(&args.guard.command);
     let mut gaps = Gaps::default();
     let file = read_settings(args, &command, &mut gaps)?;
     let jars = command.jars();
     let mut brokers = SUPPORTED.0.iter();
     let of_command = brokers.find_map(|broker| version_among(*broker, &jars));
-    apply_version(&mut args.options, of_command);
+    apply_version(&mut args.common.options, of_command);
     match file {
         Some(file) => apply_settings(args, &file, &command, &mut gaps)?,
-        None if args.paths.is_empty() => {
-            return Err(args.language.plain(keys::GUARD_NO_STORE, &facts! {}).into());
+        None if args.common.paths.is_empty() => {
+            return Err(args
+                .common
+                .language
+                .plain(keys::GUARD_NO_STORE, &facts! {})
+                .into());
         }
         None => {}
     }
-    if let Some(installed) = args.options.installed.clone() {
-        repeat_option(args, flags::BROKER, installed.release);
+    if let Some(installed) = args.common.options.installed.clone() {
+        repeat_option(args, "--broker", installed.release);
     }
     Ok(gaps)
 }
@@ -71,7 +75,7 @@ fn require_known_version(given: &RecoveryOptions) -> Result<(), Failure> {
 
 /// Reads the file of `--conf`, or else that of the command.
 fn read_settings(
-    args: &Args,
+    args: &GuardedStore,
     command: &BrokerCommand,
     gaps: &mut Gaps,
 ) -> Result<Option<SettingsFile>, Failure> {
@@ -95,7 +99,7 @@ fn read_settings(
     if let Some(defaults) = defaults().filter(|_| given.is_none()) {
         return Ok(Some(defaults));
     }
-    if args.paths.is_empty() {
+    if args.common.paths.is_empty() {
         return Err(why.into());
     }
     // An absent file may be named with a shell variable, for which PATH is the documented remedy.
@@ -104,7 +108,7 @@ fn read_settings(
     } else {
         &mut gaps.doubts
     };
-    reasons.push((args.language).plain(keys::GUARD_NO_SETTINGS, &facts! { why = why }));
+    reasons.push((args.common.language).plain(keys::GUARD_NO_SETTINGS, &facts! { why = why }));
     Ok(None)
 }
 
@@ -120,46 +124,49 @@ fn is_unreadable(path: &Path) -> bool {
 /// Applies the settings, and takes the directories from them unless some are given. Adds a gap
 /// for each directory that they name and that will not be read, or may be the wrong one.
 fn apply_settings(
-    args: &mut Args,
+    args: &mut GuardedStore,
     file: &SettingsFile,
     command: &BrokerCommand,
     gaps: &mut Gaps,
 ) -> Result<(), String> {
     let effective = file.with_overrides(&command.effective_overrides())?;
     if args.guard.settings_file.is_none() && !file.path.as_os_str().is_empty() {
-        repeat_option(args, flags::CONF, file.path.to_string_lossy().into_owned());
+        repeat_option(args, "--conf", file.path.to_string_lossy().into_owned());
     }
     // A printed command needs only the overrides that matter, and must not show a password.
     let mut overridden = effective.conf.settings.clone();
     overridden.retain(|key, value| {
-        file.conf.settings.get(key) != Some(value) && !args.options.settings.contains_key(key)
+        file.conf.settings.get(key) != Some(value)
+            && !args.common.options.settings.contains_key(key)
     });
     for (key, value) in overridden {
-        repeat_option(args, flags::SET, format!("{key}={value}"));
+        repeat_option(args, "--set", format!("{key}={value}"));
     }
-    args.options = args.options.with_config(Some(&effective.conf));
-    let locate = |args: &Args| host::locate(&effective, &args.options, Some(command.launch()));
-    let of_settings = effective.installed_version(&locate(args), &args.paths);
-    apply_version(&mut args.options, of_settings);
+    args.common.options = args.common.options.with_config(Some(&effective.conf));
+    let locate = |args: &GuardedStore| {
+        host::locate(&effective, &args.common.options, Some(command.launch()))
+    };
+    let of_settings = effective.installed_version(&locate(args), &args.common.paths);
+    apply_version(&mut args.common.options, of_settings);
 
     // The directories depend on the version.
     let host = locate(args);
-    let language = args.language;
-    if args.paths.is_empty() {
+    let language = args.common.language;
+    if args.common.paths.is_empty() {
         host::require_literal(&host)?;
         let mut paths = host.paths().into_iter();
         if let Some(path) = paths.find(|path| command.changes_directory && path.is_relative()) {
             let facts = facts! { path = path.display().to_string() };
             (gaps.blind_spots).push(language.plain(keys::GUARD_OTHER_DIRECTORY, &facts));
         }
-        args.paths = host.input_paths();
+        args.common.paths = host.input_paths();
         let describe = |path| language.plain(keys::GUARD_INFERRED_EMPTY, &facts! { path = path });
         (gaps.doubts).extend(inferred_empty_directories(&host, command).map(describe));
-        args.host = Some(host);
+        args.common.host = Some(host);
         return Ok(());
     }
     for path in host.paths() {
-        if !is_unread(&path, &args.paths) {
+        if !is_unread(&path, &args.common.paths) {
             continue;
         }
         let facts = facts! { path = path.display().to_string() };
@@ -174,7 +181,7 @@ fn apply_settings(
             gaps.doubts.push(reason);
         }
     }
-    args.host = Some(host).filter(|it| host::is_certainly_at(it, &args.paths));
+    args.common.host = Some(host).filter(|it| host::is_certainly_at(it, &args.common.paths));
     Ok(())
 }
 
@@ -197,6 +204,6 @@ fn is_unread(directory: &Path, paths: &[PathBuf]) -> bool {
 }
 
 /// Adds an option to the commands that a hold prints.
-fn repeat_option(args: &mut Args, name: &str, value: String) {
-    args.store_options.extend([format!("--{name}"), value]);
+fn repeat_option(args: &mut GuardedStore, name: &str, value: String) {
+    args.common.store_options.extend([name.to_owned(), value]);
 }

@@ -1,8 +1,8 @@
 //! The hold of a startup that could not be checked, and its token.
 
 use super::Hold;
+use super::args::ACCEPT_VARIABLE;
 use super::patience::note_listed_file;
-use crate::guard_options::ACCEPT_VARIABLE;
 use crate::marks::{Mark, is_rewritten_by_images};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};

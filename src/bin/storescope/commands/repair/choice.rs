@@ -1,7 +1,7 @@
 //! Chooses the plan to apply, and refuses if the analysis does not support one.
 
 use super::Result;
-use crate::args::Args;
+use crate::args::CommonArgs;
 use crate::commands::plan::{plan_by_number, unrepaired_result};
 use crate::commands::{quick, screen};
 use crate::progress::with_read_progress;
@@ -38,18 +38,22 @@ pub struct Choice<'a> {
 impl<'a> Choice<'a> {
     /// Assesses the store and selects the plan. It fails if the store is locked, if the plan cannot
     /// be applied, or if no repair is advised and the user named no plan.
-    pub fn select(args: &Args, analysis: &'a Analysis) -> Result<Self> {
+    pub fn select(
+        args: &CommonArgs,
+        analysis: &'a Analysis,
+        plan_number: Option<usize>,
+    ) -> Result<Self> {
         quick::show_for_store(args, analysis);
         let outcome =
             with_read_progress(|progress| analysis.outcome(progress)).map_err(Error::other)?;
         ensure_not_locked(&outcome)?;
         let plans = analysis.plans(&mut drop).map_err(Error::other)?;
         let unrepaired = *unrepaired_result(plans).map_err(Error::other)?;
-        let number = args.plan_number.unwrap_or(BEST_PLAN_NUMBER);
+        let number = plan_number.unwrap_or(BEST_PLAN_NUMBER);
         let plan = plan_by_number(plans, number).map_err(Error::other)?;
         let summary = screen::summary_of(args, analysis, &outcome);
         let (action, advice) = (summary.action, summary.paragraph().to_string());
-        if args.plan_number.is_none() && !is_advised(plan, action, &outcome) {
+        if plan_number.is_none() && !is_advised(plan, action, &outcome) {
             let facts = facts! { advice = advice };
             return Err(Error::new(keys::REPAIR_ERROR_NOT_ADVISED, facts));
         }
@@ -67,7 +71,7 @@ impl<'a> Choice<'a> {
             action,
             advice,
             open_steps,
-            unsettled_premises: match args.plan_number {
+            unsettled_premises: match plan_number {
                 Some(_) => Vec::new(),
                 None => basis.depends_on(),
             },

@@ -2,7 +2,7 @@
 
 use super::interruption::{self, print_failure};
 use super::{Mode, Result};
-use crate::args::Args;
+use crate::args::CommonArgs;
 use crate::exit::{EXIT_NEEDS_ATTENTION, fail};
 use crate::store_writer::{Error, copy};
 use crate::terminal::EXIT_FAILED;
@@ -13,28 +13,33 @@ use storescope_language::keys;
 use storescope_model::facts;
 
 /// Prints an error. The status 3 promises that the store is as it was.
-pub fn report(args: &Args, error: Error) -> ExitCode {
+pub fn report(args: &CommonArgs, mode: &Mode, error: Error) -> ExitCode {
     if !error.is_store_changed {
         let error = error.then_text(keys::REPAIR_STOPPED_UNCHANGED);
         return fail(&error.text(args.language));
     }
     print_failure(&partly_changed(
         args,
+        mode,
         error.then_text(keys::REPAIR_STOPPED_REMOVE_CAUSE),
     ));
     ExitCode::from(EXIT_NEEDS_ATTENTION)
 }
 
 /// Makes a signal report that the store may be partly changed.
-pub fn expect_changes(args: &Args) -> Result<()> {
-    let args = args.clone();
+pub fn expect_changes(args: &CommonArgs, mode: &Mode) -> Result<()> {
+    let (args, mode) = (args.clone(), mode.clone());
     interruption::report_with(EXIT_NEEDS_ATTENTION, move || {
-        partly_changed(&args, Error::new(keys::REPAIR_STOPPED_SIGNAL, facts! {}))
+        partly_changed(
+            &args,
+            &mode,
+            Error::new(keys::REPAIR_STOPPED_SIGNAL, facts! {}),
+        )
     })
 }
 
 /// Makes a signal report that the copy in `folder` is not ready.
-pub fn expect_copy(args: &Args, folder: &Path) -> Result<()> {
+pub fn expect_copy(args: &CommonArgs, folder: &Path) -> Result<()> {
     let (language, folder) = (args.language, folder.to_owned());
     interruption::report_with(EXIT_FAILED, move || {
         let key = match copy::ensure_empty(&folder) {
@@ -47,8 +52,8 @@ pub fn expect_copy(args: &Args, folder: &Path) -> Result<()> {
 }
 
 /// Returns the lines for a repair or a revert that has stopped midway.
-fn partly_changed(args: &Args, cause: Error) -> Vec<String> {
-    let Mode::InPlace(undo) = &args.repair_mode else {
+fn partly_changed(args: &CommonArgs, mode: &Mode, cause: Error) -> Vec<String> {
+    let Mode::InPlace(undo) = mode else {
         let error = cause.then_text(keys::REPAIR_STOPPED_PARTLY);
         return vec![error.text(args.language)];
     };
@@ -62,7 +67,7 @@ fn partly_changed(args: &Args, cause: Error) -> Vec<String> {
 }
 
 /// Returns an indented line with the shell command that reverts a repair.
-pub fn revert_command(args: &Args, undo: &Path) -> String {
+pub fn revert_command(args: &CommonArgs, undo: &Path) -> String {
     let quote = |path: &Path| {
         let text = path.to_string_lossy();
         // The prefix keeps a name that begins with `-` from being read as an option.

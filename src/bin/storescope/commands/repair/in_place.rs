@@ -4,7 +4,7 @@
 use super::Result;
 use super::promise::Promise;
 use super::target::{Target, named_folders};
-use crate::args::Args;
+use crate::args::CommonArgs;
 use crate::input::{OtherNodes, open_first};
 use crate::marks::Mark;
 use crate::progress::with_read_progress;
@@ -56,7 +56,7 @@ pub struct SavedRepair {
 }
 
 impl SavedRepair {
-    pub fn open(args: &Args, path: &Path) -> Result<Self> {
+    pub fn open(args: &CommonArgs, path: &Path) -> Result<Self> {
         let undo = UndoFile::open(path).map_err(|error| match mark_of_input(args) {
             Some(mark) => error.then(mark.last_resort().into()),
             None => error,
@@ -66,7 +66,7 @@ impl SavedRepair {
 
     /// Opens the undo file of an earlier run of the same command, if there is one. No other file is
     /// ever replaced.
-    pub fn of_earlier_run(args: &Args, path: &Path) -> Result<Option<Self>> {
+    pub fn of_earlier_run(args: &CommonArgs, path: &Path) -> Result<Option<Self>> {
         if !path.is_symlink() && !path.exists() {
             return Ok(None);
         }
@@ -82,7 +82,7 @@ impl SavedRepair {
         Self::locate(args, undo).map(Some)
     }
 
-    fn locate(args: &Args, undo: UndoFile) -> Result<Self> {
+    fn locate(args: &CommonArgs, undo: UndoFile) -> Result<Self> {
         let (root, named) = named_folders(args)?;
         let promise = Promise::read(&undo)?;
         let location = undo.locate(root, named, Rc::new(path_use(promise.release.as_deref())));
@@ -107,7 +107,7 @@ impl SavedRepair {
 
 /// Finds the mark by opening the store, because the undo file that lists its directories is
 /// unusable.
-fn mark_of_input(args: &Args) -> Option<Mark> {
+fn mark_of_input(args: &CommonArgs) -> Option<Mark> {
     match open_first(args) {
         Ok(analysis) => Mark::of_store(analysis.store()),
         Err(_no_store) => Mark::in_directories(&args.paths),

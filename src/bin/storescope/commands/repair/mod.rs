@@ -4,6 +4,7 @@
 //! This module chooses the plan and reports the result. [`crate::store_writer`] changes the files.
 
 pub mod all_nodes;
+mod args;
 mod choice;
 mod failure;
 mod in_place;
@@ -17,18 +18,18 @@ pub mod unattended;
 mod uncopied;
 
 use super::recovery::run_after_startup;
-use crate::args::Args;
+use crate::args::CommonArgs;
 use crate::exit::usage_error;
 use crate::input::{OtherNodes, note_unfinished_repair, open_with_other_nodes};
 use crate::marks::RepairKind;
 use crate::output_file::{ensure_outside_stores, folder_of};
 use crate::progress::{with_copy_progress, with_read_progress};
-use crate::repair_mode::Mode;
 use crate::store_writer::copy::{self, CopyProgress};
 use crate::store_writer::transaction::{Locked, Verified};
 use crate::store_writer::undo_fit::{Direction, links};
 use crate::store_writer::{self, Error, HostDisk, Listing, mark, shown};
 use crate::terminal::{EXIT_FAILED, discard_notes_after, note_count, queue_note};
+use args::Mode;
 use choice::Choice;
 use in_place::{NewRepair, SavedRepair};
 use promise::Promise;
@@ -41,6 +42,8 @@ use storescope_language::keys;
 use storescope_model::facts;
 use target::{Target, named_folders};
 
+pub use args::RepairArgs;
+
 type Result<T> = store_writer::Result<T>;
 
 /// How a run has ended.
@@ -51,11 +54,11 @@ enum Ending {
     Written(Box<RepairResult>),
 }
 
-/// Runs the command in the mode that the options select.
-pub fn run(args: Args) -> ExitCode {
+/// Runs the command in the mode that the options select. `plan` is the number of `--plan`.
+fn run(args: CommonArgs, mode: &Mode, plan: Option<usize>) -> ExitCode {
     let mut disk = HostDisk::default();
     let notes_about_arguments = note_count();
-    let status = match dispatch(&args, &mut disk) {
+    let status = match dispatch(&args, mode, plan, &mut disk) {
         Ok(Ending::Printed(status)) => status,
         Ok(Ending::Written(written)) => {
             discard_notes_after(notes_about_arguments);
@@ -66,7 +69,7 @@ pub fn run(args: Args) -> ExitCode {
             if error.is_store_changed {
                 discard_notes_after(notes_about_arguments);
             }
-            failure::report(&args, error)
+            failure::report(&args, mode, error)
         }
     };
     disk.unset_attributes.sort();
@@ -86,34 +89,53 @@ pub fn run(args: Args) -> ExitCode {
 }
 
 /// Runs the selected mode.
-fn dispatch(args: &Args, disk: &mut HostDisk) -> Result<Ending> {
-    match &args.repair_mode {
-        Mode::Print => with_plan(args, |chosen| chosen.print()),
-        Mode::Copy(folder) => repair_copy(args, disk, folder),
-        Mode::InPlace(undo_path) => repair_in_place(args, disk, undo_path),
+fn dispatch(
+    args: &CommonArgs,
+    mode: &Mode,
+    plan: Option<usize>,
+    disk: &mut HostDisk,
+) -> Result<Ending> {
+    if matches!(mode, Mode::InPlace(_) | Mode::Revert { .. }) {
+        failure::expect_changes(args, mode)?;
+    }
+    match mode {
+        Mode::Print => with_plan(args, plan, false, |chosen| chosen.print()),
+        Mode::Copy(folder) => repair_copy(args, disk, folder, plan),
+        Mode::InPlace(undo_path) => repair_in_place(args, disk, undo_path, plan),
         Mode::Revert { undo, is_forced } => revert(args, disk, undo, *is_forced),
     }
 }
 
 /// Writes a repaired copy of the store into `folder`, which must be new or empty.
-fn repair_copy(args: &Args, disk: &mut HostDisk, folder: &Path) -> Result<Ending> {
+fn repair_copy(
+    args: &CommonArgs,
+    disk: &mut HostDisk,
+    folder: &Path,
+    plan: Option<usize>,
+) -> Result<Ending> {
     let destination = settings::nameable_path(folder)?;
     copy::ensure_empty(&destination)?;
     failure::expect_copy(args, &destination)?;
     ensure_outside_input(args, &destination)?;
     let listing = list_before_analysis(args)?;
-    with_plan(args, |chosen| chosen.copy(disk, &listing, &destination))
+    with_plan(args, plan, true, |chosen| {
+        chosen.copy(disk, &listing, &destination)
+    })
 }
 
 /// Repairs the store itself. With the undo file of an interrupted repair, this completes that
 /// repair instead of choosing a plan.
-fn repair_in_place(args: &Args, disk: &mut HostDisk, undo_path: &Path) -> Result<Ending> {
-    failure::expect_changes(args)?;
+fn repair_in_place(
+    args: &CommonArgs,
+    disk: &mut HostDisk,
+    undo_path: &Path,
+    plan: Option<usize>,
+) -> Result<Ending> {
     named_folders(args)?;
     ensure_outside_input(args, undo_path)?;
     let Some(earlier) = SavedRepair::of_earlier_run(args, undo_path)? else {
         let listing = list_before_analysis(args)?;
-        return with_plan(args, |mut chosen| {
+        return with_plan(args, plan, true, |mut chosen| {
             let locked = chosen.lock(disk, &listing, undo_path)?;
             write_in_place(chosen.args, locked, chosen.promise)
         });
@@ -123,10 +145,10 @@ fn repair_in_place(args: &Args, disk: &mut HostDisk, undo_path: &Path) -> Result
         return Err(Error::at(keys::REPAIR_ERROR_OF_ALL_NODES, undo_path));
     }
     if !earlier.has_begun()? {
-        return with_plan(args, |chosen| chosen.repeat(disk, &earlier));
+        return with_plan(args, plan, true, |chosen| chosen.repeat(disk, &earlier));
     }
     let number = earlier.promise.number;
-    if args.plan_number.is_some_and(|asked| asked != number) {
+    if plan.is_some_and(|asked| asked != number) {
         let facts = facts! { path = shown(undo_path), n = number };
         return Err(Error::new(keys::REPAIR_ERROR_OTHER_PLAN, facts));
     }
@@ -134,7 +156,7 @@ fn repair_in_place(args: &Args, disk: &mut HostDisk, undo_path: &Path) -> Result
     write_in_place(args, locked, earlier.promise)
 }
 
-fn write_in_place(args: &Args, locked: Locked<'_>, promise: Promise) -> Result<Ending> {
+fn write_in_place(args: &CommonArgs, locked: Locked<'_>, promise: Promise) -> Result<Ending> {
     let written = locked.write(RepairKind::InPlace)?;
     let links = links(&written.location, &written.undo).map_err(Error::after_changes)?;
     let place = WrittenTo::Store(Box::new(written), links);
@@ -144,8 +166,12 @@ fn write_in_place(args: &Args, locked: Locked<'_>, promise: Promise) -> Result<E
 }
 
 /// Restores the store from an undo file.
-fn revert(args: &Args, disk: &mut HostDisk, undo_path: &Path, is_forced: bool) -> Result<Ending> {
-    failure::expect_changes(args)?;
+fn revert(
+    args: &CommonArgs,
+    disk: &mut HostDisk,
+    undo_path: &Path,
+    is_forced: bool,
+) -> Result<Ending> {
     let earlier = SavedRepair::open(args, undo_path)?;
     let links = links(&earlier.location, &earlier.undo)?;
     let locked = earlier.lock(disk, Direction::Revert { is_forced })?;
@@ -170,20 +196,20 @@ fn commit(
 }
 
 /// Fails if writing `path` would change the store, a replica or another store.
-fn ensure_outside_input(args: &Args, path: &Path) -> Result<()> {
+fn ensure_outside_input(args: &CommonArgs, path: &Path) -> Result<()> {
     let stores: Vec<PathBuf> = [args.paths.clone(), args.other_stores.concat()].concat();
     ensure_outside_stores(&stores, path, args.language).map_err(Error::other)
 }
 
 /// Like [`ensure_outside_input`], for a file whose folders may have to be created.
-fn ensure_new_path_outside_input(args: &Args, path: &Path) -> Result<()> {
+fn ensure_new_path_outside_input(args: &CommonArgs, path: &Path) -> Result<()> {
     let first_new = path.ancestors().find(|above| folder_of(above).exists());
     ensure_outside_input(args, first_new.unwrap_or(path))
 }
 
 /// Lists the input before the analysis reads it, so that any later change shows. An archive has no
 /// listing.
-fn list_before_analysis(args: &Args) -> Result<Listing> {
+fn list_before_analysis(args: &CommonArgs) -> Result<Listing> {
     if !args.paths.iter().all(|path| path.is_dir()) {
         return Ok(Listing::default());
     }
@@ -192,21 +218,25 @@ fn list_before_analysis(args: &Args) -> Result<Listing> {
 }
 
 /// Analyses the store, and runs `action` on the chosen plan if that changes any file.
-fn with_plan(typed: &Args, action: impl FnOnce(Chosen<'_>) -> Result<Ending>) -> Result<Ending> {
+fn with_plan(
+    typed: &CommonArgs,
+    plan: Option<usize>,
+    will_write: bool,
+    action: impl FnOnce(Chosen<'_>) -> Result<Ending>,
+) -> Result<Ending> {
     let mut args = typed.clone();
     let (analysis, other_nodes) = match open_with_other_nodes(&mut args) {
         Ok(opened) => opened,
         Err(error) => return Ok(Ending::Printed(usage_error(&error))),
     };
-    match args.repair_mode {
-        Mode::Print => note_unfinished_repair(&args, &analysis),
-        _ => {
-            in_place::ensure_no_other_repair(&analysis, None)?;
-            in_place::ensure_finished(&other_nodes)?;
-        }
+    if will_write {
+        in_place::ensure_no_other_repair(&analysis, None)?;
+        in_place::ensure_finished(&other_nodes)?;
+    } else {
+        note_unfinished_repair(&args, &analysis);
     }
     let run = || {
-        let choice = Choice::select(&args, &analysis)?;
+        let choice = Choice::select(&args, &analysis, plan)?;
         let promise = Promise::of(&analysis, &choice)?;
         if choice.plan.steps().all(|step| step.path().is_none()) {
             let uncopied = uncopied::find(&args, &analysis, &other_nodes);
@@ -224,7 +254,7 @@ fn with_plan(typed: &Args, action: impl FnOnce(Chosen<'_>) -> Result<Ending>) ->
         })
     };
     let mut ending = None;
-    let status = run_after_startup(&args, &analysis, |_, _, _| {
+    let status = run_after_startup(&args, &analysis, |_| {
         ending = Some(run());
         ExitCode::SUCCESS
     });
@@ -236,7 +266,7 @@ fn with_plan(typed: &Args, action: impl FnOnce(Chosen<'_>) -> Result<Ending>) ->
 
 /// A plan that changes files, with everything that is needed to apply it.
 struct Chosen<'a> {
-    args: &'a Args,
+    args: &'a CommonArgs,
     analysis: &'a Analysis,
     other_nodes: &'a OtherNodes,
     choice: Choice<'a>,

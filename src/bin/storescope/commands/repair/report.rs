@@ -7,7 +7,7 @@ use super::result::{Assessment, Recovered, RepairResult, WrittenTo};
 use super::settings::{PathSettings, Replacement};
 use super::target::Target;
 use super::uncopied::{self, Remaining, UncopiedLog};
-use crate::args::Args;
+use crate::args::CommonArgs;
 use crate::exit::{EXIT_NEEDS_ATTENTION, EXIT_OK, attention_status};
 use crate::store_writer::links::Link;
 use crate::store_writer::{Error, Step, UndoFile, shown};
@@ -26,7 +26,7 @@ use storescope_view::summary::summary;
 
 /// The output of one run.
 pub struct Report<'a> {
-    args: &'a Args,
+    args: &'a CommonArgs,
     promise: &'a Promise,
     lines: Vec<String>,
     settings: serde_json::Map<String, serde_json::Value>,
@@ -40,7 +40,7 @@ pub struct Report<'a> {
 }
 
 impl<'a> Report<'a> {
-    pub fn new(args: &'a Args, promise: &'a Promise) -> Self {
+    pub fn new(args: &'a CommonArgs, promise: &'a Promise) -> Self {
         Self {
             args,
             promise,

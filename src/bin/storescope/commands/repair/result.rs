@@ -5,7 +5,7 @@ use super::Result;
 use super::promise::{Promise, unread};
 use super::settings::PathSettings;
 use super::uncopied::{self, Remaining};
-use crate::args::{Args, Command};
+use crate::args::{CommonArgs, Needs};
 use crate::input::{OtherNodes, note_ignored_input, open_for_command};
 use crate::progress::with_read_progress;
 use crate::store_writer::Disk;
@@ -46,7 +46,7 @@ pub struct Recovered {
 pub type Assessment = (Option<Recovered>, Result<()>);
 
 impl RepairResult {
-    pub fn new(args: &Args, place: WrittenTo, promise: Promise) -> Self {
+    pub fn new(args: &CommonArgs, place: WrittenTo, promise: Promise) -> Self {
         Self {
             place,
             promise,
@@ -57,7 +57,7 @@ impl RepairResult {
 
     /// Assesses the result with the options that the user typed. A repair in place is committed if
     /// it keeps its promise.
-    pub fn assess(&self, typed: &Args, disk: &mut dyn Disk) -> Assessment {
+    pub fn assess(&self, typed: &CommonArgs, disk: &mut dyn Disk) -> Assessment {
         let (recovered, promise_kept) = self.read_back(typed);
         let verification = match &self.place {
             WrittenTo::Copy { .. } => promise_kept,
@@ -68,9 +68,9 @@ impl RepairResult {
         (recovered, verification)
     }
 
-    fn read_back(&self, typed: &Args) -> Assessment {
+    fn read_back(&self, typed: &CommonArgs) -> Assessment {
         let mut args = typed.clone();
-        args.command = Command::Recover;
+        args.needs = Needs::of_recover(args.json);
         let mut options = self.options.clone();
         if self.promise.frees_space {
             // A given usage is that from before the repair, so the disk is measured instead.

@@ -4,7 +4,7 @@
 //! log folders.
 
 use super::Result;
-use crate::args::Args;
+use crate::args::CommonArgs;
 use crate::store_writer::copy::Original;
 use crate::store_writer::links::{self, Link};
 use crate::store_writer::{
@@ -47,7 +47,7 @@ impl<'a> Target<'a> {
     /// Finds the store's directories in the input, and converts the plan's edits to steps on them.
     /// `release` is the version of the broker.
     pub fn locate(
-        args: &Args,
+        args: &CommonArgs,
         analysis: &'a Analysis,
         plan: &Plan,
         release: Option<&str>,
@@ -57,7 +57,7 @@ impl<'a> Target<'a> {
 
     /// Like [`Self::locate`], for a plan whose empty writes have their bytes in `staged`.
     pub fn locate_staged(
-        args: &Args,
+        args: &CommonArgs,
         analysis: &'a Analysis,
         plan: &Plan,
         release: Option<&str>,
@@ -180,7 +180,7 @@ fn folder_of_store(analysis: &Analysis) -> StorePath {
 
 /// Returns the folder above all input paths, and those paths relative to it. It fails unless they
 /// are folders.
-pub fn named_folders(args: &Args) -> Result<(PathBuf, Vec<RelativePath>)> {
+pub fn named_folders(args: &CommonArgs) -> Result<(PathBuf, Vec<RelativePath>)> {
     for path in &args.paths {
         if !path.metadata().with_path(path)?.is_dir() {
             return Err(Error::at(keys::REPAIR_ERROR_NOT_A_FOLDER, path));
@@ -196,7 +196,7 @@ pub fn named_folders(args: &Args) -> Result<(PathBuf, Vec<RelativePath>)> {
 }
 
 /// Returns false if any file is in an archive or a capsule.
-fn is_on_disk(args: &Args, analysis: &Analysis, layout: &CopyLayout<'_>) -> bool {
+fn is_on_disk(args: &CommonArgs, analysis: &Analysis, layout: &CopyLayout<'_>) -> bool {
     let mut files = layout
         .directories
         .iter()

@@ -6,7 +6,7 @@ use super::promise::Promise;
 use super::result::{RepairResult, WrittenTo};
 use super::target::Target;
 use super::{Chosen, Result, ensure_new_path_outside_input, list_before_analysis};
-use crate::args::Args;
+use crate::args::CommonArgs;
 use crate::clock::now_ms;
 use crate::input::OtherNodes;
 use crate::marks::RepairKind;
@@ -30,7 +30,7 @@ pub struct Repairer {
 
 impl Repairer {
     /// Lists the files, so that a change during the analysis prevents the repair.
-    pub fn before_analysis(args: &Args, undo_folder: &Path) -> Self {
+    pub fn before_analysis(args: &CommonArgs, undo_folder: &Path) -> Self {
         let mut args = args.clone();
         args.paths.retain(|path| path.exists());
         Self {
@@ -43,7 +43,7 @@ impl Repairer {
     /// `before_writing` has returned.
     pub fn apply(
         self,
-        args: &Args,
+        args: &CommonArgs,
         analysis: &Analysis,
         repair: &UnattendedRepair,
         before_writing: &dyn Fn(),
@@ -73,7 +73,7 @@ impl Repairer {
 }
 
 /// Completes and verifies the interrupted repair that has this undo file.
-pub fn complete(args: &Args, undo: &Path) -> Result<()> {
+pub fn complete(args: &CommonArgs, undo: &Path) -> Result<()> {
     let mut args = args.clone();
     args.paths.retain(|path| path.exists());
     let earlier = SavedRepair::open(&args, undo)?;
@@ -92,14 +92,19 @@ pub fn complete(args: &Args, undo: &Path) -> Result<()> {
     verify(&args, disk, written, earlier.promise)
 }
 
-fn verify(args: &Args, disk: &mut HostDisk, written: Written, promise: Promise) -> Result<()> {
+fn verify(
+    args: &CommonArgs,
+    disk: &mut HostDisk,
+    written: Written,
+    promise: Promise,
+) -> Result<()> {
     let place = WrittenTo::Store(Box::new(written), Vec::new());
     let (_, verification) = RepairResult::new(args, place, promise).assess(args, disk);
     verification
 }
 
 /// Names an undo file after the time. The clock may repeat itself after a power cut.
-fn new_undo_path(args: &Args, folder: &Path) -> Result<PathBuf> {
+fn new_undo_path(args: &CommonArgs, folder: &Path) -> Result<PathBuf> {
     let folder = std::path::absolute(folder).with_path(folder)?;
     let path_at = |time: i64| folder.join(format!("undo-{time}.zip"));
     let mut time = now_ms().unwrap_or(0);

@@ -1,9 +1,8 @@
 //! Finds what a repair of one node from the others leaves undone.
 
 use super::Result;
-use crate::args::Args;
+use crate::args::CommonArgs;
 use crate::commands::cluster_screen::invocation;
-use crate::flags;
 use crate::input::OtherNodes;
 use crate::nodes::open::explain;
 use crate::progress::with_read_progress;
@@ -42,7 +41,7 @@ pub struct Remaining {
 }
 
 /// Compares `node` with the `others`.
-pub fn find(args: &Args, node: &Analysis, others: &OtherNodes) -> Result<Remaining> {
+pub fn find(args: &CommonArgs, node: &Analysis, others: &OtherNodes) -> Result<Remaining> {
     if others.is_empty() {
         return Ok(Remaining::default());
     }
@@ -117,13 +116,13 @@ fn unready_others(
 }
 
 /// Returns the command that repairs every node that the arguments name.
-pub fn repair_of_all_nodes(args: &Args) -> ShellCommand {
+pub fn repair_of_all_nodes(args: &CommonArgs) -> ShellCommand {
     let stores = [&args.paths].into_iter().chain(&args.other_stores);
     let names: Vec<_> = stores.map(|paths| name_as_node(paths)).collect();
     let mut invocation = invocation(args, names.iter().map(String::as_str));
     // Each node finds its own settings.
-    let own = [flags::CONF, flags::STORE].map(|option| format!("--{option}"));
-    (invocation.options).retain(|(option, _)| !own.contains(option));
+    let own = ["--conf", "--store"];
+    (invocation.options).retain(|(option, _)| !own.contains(&option.as_str()));
     repair_command(&invocation, "--in-place --undo")
 }
 

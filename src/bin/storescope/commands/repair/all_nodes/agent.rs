@@ -1,7 +1,7 @@
 //! The program on a node. It carries out orders until its standard input ends.
 
 use super::change::NodeChange;
-use crate::args::Args;
+use crate::args::CommonArgs;
 use crate::commands::repair::{Result, list_before_analysis};
 use crate::exit::fail;
 use crate::nodes::messages::{Answer, Change, GREETING, Order, PROTOCOL};
@@ -94,7 +94,7 @@ fn out_of_turn() -> Error {
 
 struct Agent {
     name: String,
-    args: Args,
+    args: CommonArgs,
     change: Option<NodeChange>,
     /// The store, and its files as they were before it was read.
     opened: Option<(OpenNode, Listing)>,
@@ -127,7 +127,7 @@ impl Agent {
     fn answer(&mut self, request: Request, wire: &Wire) -> Result<Answer> {
         let progress = &mut |progress| wire.report_progress(progress);
         // The store is opened again after each change.
-        self.args.is_quick &= !matches!(request, Request::ReadAll);
+        self.args.depth.quick &= !matches!(request, Request::ReadAll);
         // The other side adds the node's name.
         let prefix = format!("{}: ", self.name);
         let explain =

@@ -1,6 +1,6 @@
 //! Takes the store of one node through the transaction of a repair, in step with the other nodes.
 
-use crate::args::Args;
+use crate::args::CommonArgs;
 use crate::commands::repair::choice::Choice;
 use crate::commands::repair::in_place::{NewRepair, SavedRepair, ensure_no_other_repair};
 use crate::commands::repair::promise::{Promise, unread};
@@ -38,7 +38,7 @@ pub struct NodeChange {
 }
 
 impl NodeChange {
-    pub fn open(args: &Args, path: PathBuf) -> Result<Self> {
+    pub fn open(args: &CommonArgs, path: PathBuf) -> Result<Self> {
         let path = std::path::absolute(&path).with_path(&path)?;
         named_folders(args)?;
         ensure_new_path_outside_input(args, &path)?;

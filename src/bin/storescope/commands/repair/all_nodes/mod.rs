@@ -13,15 +13,15 @@ mod report;
 
 pub use agent::serve;
 
+use super::Mode;
 use super::interruption::{self, print_failure};
-use crate::args::Args;
+use crate::args::CommonArgs;
 use crate::commands::replicas;
 use crate::exit::{EXIT_NEEDS_ATTENTION, fail, usage_error};
 use crate::nodes::link::Link;
 use crate::nodes::messages::{Answer, Change, Members, Order, RepairRecord};
 use crate::nodes::open::{explain, failure};
 use crate::progress::with_copy_progress;
-use crate::repair_mode::Mode;
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::process::ExitCode;
@@ -33,13 +33,8 @@ use storescope_model::Fact;
 use storescope_model::contents::rows::Explanation;
 use storescope_model::facts;
 
-pub fn run(args: &Args) -> ExitCode {
-    let folder = match &args.repair_mode {
-        _ if args.plan_number.is_some() => {
-            return usage_error(
-                "--all-nodes applies each node's advised repair; --plan is for one node",
-            );
-        }
+pub(super) fn run(args: &CommonArgs, mode: &Mode) -> ExitCode {
+    let folder = match mode {
         Mode::Copy(_) => {
             return usage_error("--all-nodes repairs in place; use --in-place --undo DIR");
         }
@@ -59,7 +54,7 @@ pub fn run(args: &Args) -> ExitCode {
         was_changed: false,
         is_writing: false,
     };
-    let result = cluster.connect().and_then(|()| match args.repair_mode {
+    let result = cluster.connect().and_then(|()| match *mode {
         Mode::Revert { is_forced, .. } => cluster.revert(is_forced),
         _ => cluster.repair(),
     });
@@ -77,7 +72,7 @@ pub fn run(args: &Args) -> ExitCode {
 }
 
 struct Cluster<'a> {
-    args: &'a Args,
+    args: &'a CommonArgs,
     folder: &'a Path,
     links: Vec<Link>,
     /// What the undo file of each node says, by the node's index.

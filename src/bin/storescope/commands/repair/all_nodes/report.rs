@@ -1,6 +1,6 @@
 //! Prints what a repair of all nodes would do, or has done, and what is left to do.
 
-use crate::args::Args;
+use crate::args::CommonArgs;
 use crate::commands::cluster_screen::{ClusterScreen, invocation};
 use crate::commands::repair::interruption::print_failure;
 use crate::exit::{EXIT_NEEDS_ATTENTION, EXIT_OK, attention_status};
@@ -22,7 +22,7 @@ use storescope_view::summary::{self, DescribedStep, Invocation, ShellCommand};
 
 type Records = BTreeMap<usize, RepairRecord>;
 
-pub fn preview(args: &Args, comparison: &ReplicaComparison) -> ExitCode {
+pub fn preview(args: &CommonArgs, comparison: &ReplicaComparison) -> ExitCode {
     let diagnosis = ClusterDiagnosis::new(comparison);
     if diagnosis.is_refused() {
         return refused(args, comparison);
@@ -59,7 +59,7 @@ pub fn preview(args: &Args, comparison: &ReplicaComparison) -> ExitCode {
     screen.print(status, json!({ "status": status, "verified": false }))
 }
 
-pub fn refused(args: &Args, comparison: &ReplicaComparison) -> ExitCode {
+pub fn refused(args: &CommonArgs, comparison: &ReplicaComparison) -> ExitCode {
     let mut lines = ClusterScreen::new(args, comparison).lines();
     lines.push(args.language.text(keys::ALL_NODES_UNCHANGED).to_owned());
     print_failure(&lines);
@@ -67,7 +67,7 @@ pub fn refused(args: &Args, comparison: &ReplicaComparison) -> ExitCode {
 }
 
 pub fn repaired(
-    args: &Args,
+    args: &CommonArgs,
     folder: &Path,
     [before, after]: [&ReplicaComparison; 2],
     records: &Records,
@@ -130,7 +130,7 @@ pub fn repaired(
     screen.print(status, json!({ "status": status, "verified": diagnosis.has_equal_logs(), "changes": changes.collect::<Vec<_>>() }))
 }
 
-pub fn reverted(args: &Args, nodes: usize) -> ExitCode {
+pub fn reverted(args: &CommonArgs, nodes: usize) -> ExitCode {
     let line = if args.json {
         json!({ "status": EXIT_OK, "verified": true }).to_string()
     } else {
@@ -141,7 +141,7 @@ pub fn reverted(args: &Args, nodes: usize) -> ExitCode {
 }
 
 /// Prints that the nodes are written and still marked, because the result breaks a promise.
-pub fn unverified(args: &Args, folder: &Path, why: &Explanation) -> ExitCode {
+pub fn unverified(args: &CommonArgs, folder: &Path, why: &Explanation) -> ExitCode {
     let language = args.language;
     let advice = language.plain(
         keys::ALL_NODES_UNVERIFIED,
@@ -160,7 +160,7 @@ pub fn unverified(args: &Args, folder: &Path, why: &Explanation) -> ExitCode {
 }
 
 /// Returns the lines for a run that has stopped midway.
-pub fn partly_changed(args: &Args, folder: &Path, cause: &str) -> Vec<String> {
+pub fn partly_changed(args: &CommonArgs, folder: &Path, cause: &str) -> Vec<String> {
     let advice = args.language.text(keys::ALL_NODES_PARTLY);
     vec![
         format!("{cause} {advice}"),
@@ -168,7 +168,7 @@ pub fn partly_changed(args: &Args, folder: &Path, cause: &str) -> Vec<String> {
     ]
 }
 
-fn revert_command(args: &Args, folder: &Path) -> ShellCommand {
+fn revert_command(args: &CommonArgs, folder: &Path) -> ShellCommand {
     let names = args.nodes.addresses.iter().map(|node| node.name.as_str());
     let invocation = Invocation {
         undo_file: folder.display().to_string(),
