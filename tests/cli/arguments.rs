@@ -151,24 +151,14 @@ fn every_command_takes_a_time_and_a_language() {
 #[test]
 fn the_edits_of_a_comparison_keep_their_order_and_need_with() {
     let store = OnDisk::of(DAMAGED);
-    let edits = [
-        "--create",
-        "first",
-        "--delete",
-        "checkpoint",
-        "--create",
-        "last",
-    ];
-    let call = [
-        &["compare", "--with"][..],
-        &edits,
-        &[store.path(), "--json"],
-    ]
-    .concat();
-    let answer = json(&storescope(&call));
-    let applied = answer["right"]["options"]["edits"].as_array().unwrap();
-    let paths: Vec<_> = applied.iter().map(|edit| &edit["path"]).collect();
-    assert_eq!(paths, ["first", "checkpoint", "last"]);
+    let compare = |edits: &[&str]| {
+        let call = [&["compare", "--with"][..], edits, &[store.path(), "--json"]].concat();
+        json(&storescope(&call))
+    };
+    let (delete, create) = (["--delete", "checkpoint"], ["--create", "checkpoint"]);
+    let deleted = compare(&delete);
+    assert_eq!(compare(&[create, delete].concat()), deleted);
+    assert_ne!(compare(&[delete, create].concat()), deleted);
     let early = storescope(&["compare", store.path(), "--delete", "abort", "--with"]);
     assert!(err(&early).contains("after --with"), "{early:?}");
 }

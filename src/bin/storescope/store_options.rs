@@ -89,8 +89,8 @@ impl StoreArgs {
         if grouping != Grouping::Nodes {
             self.take_path_as_settings(is_settings_file);
         }
-        let first = self.options.read(None)?;
-        let second = second.map(|options| options.read(first.file.as_ref()));
+        let first = self.options.with_settings_file(None)?;
+        let second = second.map(|options| options.with_settings_file(first.file.as_ref()));
         let (second, host) = (second.transpose()?, first.host());
         let mut stores = if self.paths.is_empty() {
             vec![first.configured_directories()?]
@@ -163,16 +163,12 @@ pub fn companion_inputs(stores: &[PathBuf], host: Option<&Host>) -> Vec<PathBuf>
 /// Returns true if the file of `--conf` names exactly the directories at `paths`. The
 /// file has been read before, which has reported any error.
 pub fn names_the_store(store_options: &[String], paths: &[PathBuf]) -> bool {
-    let host = || {
-        let parser = values::parser_of_options::<StoreOptions>();
-        let matches = parser.try_get_matches_from(store_options).ok()?;
-        StoreOptions::from_arg_matches(&matches)
-            .ok()?
-            .read(None)
-            .ok()?
-            .host()
+    let matches = values::parser_of_options::<StoreOptions>().try_get_matches_from(store_options);
+    let options = matches.and_then(|matches| StoreOptions::from_arg_matches(&matches));
+    let is_at_paths = |given: RecoveryOptionsBuilder| {
+        (given.host()).is_some_and(|host| host::is_certainly_at(&host, paths))
     };
-    host().is_some_and(|host| host::is_certainly_at(&host, paths))
+    options.is_ok_and(|options| options.with_settings_file(None).is_ok_and(is_at_paths))
 }
 
 impl StoreOptions {
@@ -193,7 +189,10 @@ impl StoreOptions {
     }
 
     /// Reads the settings file. The `inherited` one is not read again, because it may be a pipe.
-    fn read(&self, inherited: Option<&SettingsFile>) -> Result<RecoveryOptionsBuilder, String> {
+    fn with_settings_file(
+        &self,
+        inherited: Option<&SettingsFile>,
+    ) -> Result<RecoveryOptionsBuilder, String> {
         let file = match self.conf.as_deref().map(Path::new) {
             Some(path) if inherited.is_none_or(|file| file.path != path) => {
                 Some(SettingsFile::read(path)?)

@@ -34,7 +34,9 @@ back.";
 #[derive(Clone, clap::Args)]
 #[command(override_usage = "storescope guard [PATH]... [OPTIONS] [-- COMMAND...]")]
 #[command(after_long_help = DETAILS)]
-#[command(mut_arg("paths", |paths| paths.required_unless_present(Resettable::Reset).index(1)))]
+#[command(mut_arg("paths", |paths| paths.required_unless_present(Resettable::Reset)))]
+// `mut_arg` moves an argument to the end, so this keeps the command after the paths.
+#[command(mut_arg("command", |command| command.last(true)))]
 pub struct GuardArgs {
     /// Apply a RocketMQ repair that loses nothing, with an undo file in this folder
     #[arg(long = "repair", value_name = "DIR", value_parser = parse_repair_folder)]
@@ -61,7 +63,6 @@ pub struct GuardArgs {
     #[arg(long, value_name = "TOKEN")]
     accept: Vec<String>,
     /// The broker's command
-    #[arg(last = true, index = 2)]
     pub command: Vec<OsString>,
     #[command(flatten)]
     store: StoreArgs,
