@@ -73,10 +73,8 @@ pub fn run(mut words: Vec<OsString>) -> ExitCode {
         Err(error) => return report_parse_error(&words, error),
     };
     let language = (cli.language.as_deref()).map_or(Language::English, values::parse_language);
-    match dispatch(cli.command, language) {
-        Ok(status) => failed_reads::report(status, language),
-        Err(error) => failed_reads::report(usage_error(&error), language),
-    }
+    let status = dispatch(cli.command, language).unwrap_or_else(|error| usage_error(&error));
+    failed_reads::report(status, language)
 }
 
 /// The error is a message about a wrong argument.
@@ -167,7 +165,10 @@ fn move_command_to_front(words: &mut Vec<OsString>) {
     while let Some(word) = words.get(index).map(|word| word.to_string_lossy()) {
         match &*word {
             "--" => break,
-            "-V" | "--version" => return *words = vec!["storescope".into(), "--version".into()],
+            "-V" | "--version" => {
+                *words = vec!["storescope".into(), "--version".into()];
+                return;
+            }
             word if takes_value(word) => index += 1,
             word if !word.starts_with('-') => command = command.or(Some(index)),
             _ => {}

@@ -1,6 +1,7 @@
 //! Keeps the text and the order of the arguments, which clap's derived structs do not.
 
 use clap::{ArgMatches, Command, Error, FromArgMatches};
+use std::collections::BTreeMap;
 
 /// The ID and the text of each value, in the order of the command line. It adds no option. Flatten
 /// it before the fields that it should see, because each field takes its values away.
@@ -22,7 +23,7 @@ impl TypedOptions {
 
 impl FromArgMatches for TypedOptions {
     fn from_arg_matches(matches: &ArgMatches) -> Result<Self, Error> {
-        let mut values = std::collections::BTreeMap::new();
+        let mut values = BTreeMap::new();
         for id in matches.ids().map(clap::Id::as_str) {
             let positions = matches.indices_of(id).into_iter().flatten();
             for (position, text) in positions.zip(matches.get_raw(id).into_iter().flatten()) {

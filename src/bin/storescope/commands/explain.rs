@@ -47,7 +47,7 @@ pub struct ExplainArgs {
     /// The version that wrote the log [default: from the log]
     #[arg(long, value_name = "VERSION", value_parser = broker_version::normalize)]
     broker: Option<String>,
-    /// Accepted as by every command, but a log has its own times
+    /// Has no effect here, because a log has its own times
     #[arg(long, value_name = "TIME", hide_short_help = true)]
     #[arg(value_parser = values::parse_startup_time)]
     at: Option<i64>,

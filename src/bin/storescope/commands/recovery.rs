@@ -48,7 +48,7 @@ impl AfterRepairOptions {
         Ok(args)
     }
 
-    /// Like [`run_after_startup`]. With `--after-repair`, that is the startup after the chosen plan.
+    /// Like [`run_after_startup`]. With `--after-repair`, the startup follows the chosen plan.
     pub fn run_on_losses(
         self,
         args: &CommonArgs,
