@@ -92,7 +92,12 @@ fn no_input_settings_or_undo_file_is_replaced_under_any_name() {
         ("export - < store.tar", "store.tar", "output.is-input"),
         ("export store.tar", "./store.tar", "output.in-store"),
     ] {
-        let script = format!("storescope {call} --force -o {file}");
+        // The other commands replace an earlier result without that option.
+        let has_force = ["capsule", "report", "losses", "export"]
+            .iter()
+            .any(|name| call.starts_with(name));
+        let force = if has_force { "--force" } else { "" };
+        let script = format!("storescope {call} {force} -o {file}");
         assert_kept(&store, file, &script, reason);
     }
 }
