@@ -89,7 +89,11 @@ fn a_batch_that_is_too_large_to_export_is_not_overwritten() {
     let path = &segments(&cluster, "k2", "orders-0")[0];
     let bytes = fs::read(path).unwrap();
     let end = 12 + u32::from_be_bytes(bytes[8..12].try_into().unwrap()) as usize;
-    let mut batch = [&bytes[..HEADER], &crate::support::huge_batches::huge_record()].concat();
+    let mut batch = [
+        &bytes[..HEADER],
+        &crate::support::huge_batches::huge_record(),
+    ]
+    .concat();
     let length = batch.len() as u32 - 12;
     batch[8..12].copy_from_slice(&length.to_be_bytes());
     batch[22] = batch[22] & !7 | ZSTD;

@@ -1,8 +1,8 @@
 //! Tests the command line on Kafka log directories: its output, its exit statuses, and that it
 //! modifies nothing.
 
-use crate::support::huge_batches::{huge_record_after_damage, too_large_to_open};
 use crate::support::compare;
+use crate::support::huge_batches::{huge_record_after_damage, too_large_to_open};
 use crate::support::kafka::{Case, KafkaCase, case};
 use serde_json::Value;
 use std::fs;

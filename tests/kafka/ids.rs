@@ -26,9 +26,6 @@ fn goldens(of: &str) -> Vec<(&'static str, Value)> {
     ["3.9.2", "4.4.0"].into_iter().flat_map(read).collect()
 }
 
-/// The highest `metadata.version` level that each version accepts, if it checks the level.
-const NEWEST: [(&str, i64); 2] = [("3.9.2", 23), ("4.4.0", i64::MAX)];
-
 /// Scripts rely on the exit status.
 #[test]
 fn the_exit_status_matches_the_real_broker_on_sampled_directories() {

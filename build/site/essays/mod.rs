@@ -7,7 +7,7 @@
 use crate::Result;
 use base64::{Engine, prelude::BASE64_STANDARD};
 use std::{fs, path::Path};
-use storescope_texts::{Sentences, TextTables, prose};
+use storescope_texts::{Sentences, TextTables, html, prose};
 
 /// Each essay's id, the name of its broker, and the ending of its text keys.
 const ESSAYS: [(&str, &str, &str); 2] =

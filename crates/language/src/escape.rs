@@ -54,7 +54,7 @@ pub fn shell_word(word: &str) -> String {
 
 /// Quotes a word for a POSIX shell. The result has no character that output would escape or
 /// replace: the shell gets those from `printf`.
-pub(crate) fn shell_quote(word: &str) -> String {
+pub fn shell_quote(word: &str) -> String {
     if word.contains(|c: char| is_control_or_bidi(c) || c.is_whitespace() && c != ' ') {
         printed_by_shell(word)
     } else {

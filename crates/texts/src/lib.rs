@@ -1,10 +1,11 @@
 //! The texts of storescope. Each key in the TOML files of `data/` has an English and a Chinese text.
 //!
 //! Only builds read those files: `storescope-language` compiles the texts in, and the site's build
-//! writes those that the page fetches.
+//! writes those that the page fetches. [`html`] and [`prose`] serve both that build and the views.
 
 #![cfg_attr(test, allow(clippy::restriction, reason = "tests may panic"))]
 
+pub mod html;
 pub mod prose;
 
 use serde::Deserialize;

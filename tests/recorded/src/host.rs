@@ -25,6 +25,15 @@ impl VariedBlockFile {
         }
     }
 
+    /// Wraps bytes that three threads scan in blocks of `block` bytes.
+    pub fn with_three_threads(bytes: Vec<u8>, block: usize) -> Self {
+        Self {
+            bytes: Arc::new(bytes),
+            block,
+            threads: 3,
+        }
+    }
+
     /// Uses at most one thread, and none for tiny blocks. Starting threads and passing them a few
     /// bytes at a time takes longer than recovering a small store.
     pub fn with_few_threads(mut self) -> Self {

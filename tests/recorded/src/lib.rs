@@ -5,6 +5,7 @@ pub mod auxiliary;
 pub mod cache;
 pub mod goldens;
 pub mod host;
+pub mod inventory;
 pub mod kafka;
 pub mod releases;
 

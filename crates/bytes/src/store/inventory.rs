@@ -37,6 +37,7 @@ enum Class {
 }
 
 /// One setting or path, or a pattern for several.
+#[derive(Clone, Copy)]
 pub struct Entry {
     pub kind: EntryKind,
     class: Class,
@@ -91,6 +92,11 @@ impl Inventory {
         Self(entries)
     }
 
+    /// Returns the entries whose pattern matches the name of a setting or a path.
+    pub fn matching(&self, name: &str) -> impl Iterator<Item = &Entry> {
+        self.0.iter().filter(move |entry| matches(entry.name, name))
+    }
+
     /// Yields the names of one kind that are simulated or a limit.
     pub fn relevant(&self, kind: EntryKind) -> impl Iterator<Item = &'static str> {
         self.0
@@ -127,14 +133,10 @@ impl Inventory {
         let is_unreported = |entry: &&Entry| {
             (entry.kind, entry.class, entry.value) == (EntryKind::Path, Class::Limit, "")
         };
-        let limits: Vec<&Entry> = self.0.iter().filter(is_unreported).collect();
+        let limits = Self(self.0.iter().filter(is_unreported).copied().collect());
         store
             .files()
-            .filter(|(path, _)| {
-                limits
-                    .iter()
-                    .any(|limit| matches(limit.name, path.as_str()))
-            })
+            .filter(|(path, _)| limits.matching(path.as_str()).next().is_some())
             .filter(|(_, file)| file.size() > 0)
             .map(|(path, _)| path.parent())
             .collect()
@@ -156,36 +158,6 @@ fn matches(pattern: &str, text: &str) -> bool {
     }
     let mut tails = (0..=text.len()).filter_map(|start| text.get(start..));
     tails.any(|tail| matches(pattern.trim_start_matches('*'), tail))
-}
-
-#[cfg(test)]
-impl Inventory {
-    /// Asserts that the table agrees with what was recorded from real brokers. A line of `settings`
-    /// has a name, and its default after a tab. A line of `paths` has one path.
-    pub fn assert_classifies(&self, settings: &str, paths: &str) {
-        let find = |is_path: bool, name: &str| {
-            let mut entries = self.0.iter();
-            entries.find(|entry| {
-                (entry.kind == EntryKind::Path) == is_path && matches(entry.name, name)
-            })
-        };
-        let settings = settings.lines().map(|row| row.split_once('\t').unwrap());
-        let names = settings.clone().map(|(key, _)| (false, key));
-        let names = names.chain(paths.lines().map(|path| (true, path)));
-        let unclassified: Vec<_> = names
-            .filter(|(is_path, name)| find(*is_path, name).is_none())
-            .collect();
-        assert!(unclassified.is_empty(), "{unclassified:?}");
-
-        let relevant = self.relevant(EntryKind::Setting);
-        for name in relevant.chain(self.relevant(EntryKind::HostSetting)) {
-            let (_, default) = settings.clone().find(|(key, _)| *key == name).expect(name);
-            let limit = self.limit_setting(name);
-            if let Some(limit) = limit.filter(|limit| limit.kind == EntryKind::Setting) {
-                assert_eq!(limit.value, default, "{name}");
-            }
-        }
-    }
 }
 
 #[cfg(test)]

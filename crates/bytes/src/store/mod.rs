@@ -388,7 +388,7 @@ impl Store {
     }
 
     /// Takes over the links and the special files of `source`, whose files move to `folder`.
-    pub(crate) fn adopt_irregular_entries(&mut self, source: &Store, folder: &StorePath) {
+    pub fn adopt_irregular_entries(&mut self, source: &Store, folder: &StorePath) {
         for path in source.irregular_entries.iter() {
             self.note_irregular(folder.join(path.as_str()));
         }
@@ -396,7 +396,7 @@ impl Store {
 
     /// Returns the links, the special files and the unreadable entries at or below `folder`, as
     /// far as the archive or the disk shows them. A browser shows none.
-    pub(crate) fn entries_with_hidden_content(&self, folder: &StorePath) -> Vec<StorePath> {
+    pub fn entries_with_hidden_content(&self, folder: &StorePath) -> Vec<StorePath> {
         let is_within = |path: &&StorePath| *path == folder || path.below(folder).is_some();
         let entries = self.irregular_entries.iter().filter(is_within).cloned();
         #[cfg(not(target_arch = "wasm32"))]

@@ -48,24 +48,6 @@ fn a_directory_is_recognised_and_analysed_without_a_version_or_settings() {
     assert_none(cases.iter().map(|case| case.label()), found);
 }
 
-fn rules_in(outcome: &Outcome) -> BTreeSet<String> {
-    let steps = outcome.trace.steps.iter();
-    steps.map(|step| step.rule.clone().into_owned()).collect()
-}
-
-fn difference_without(case: &Case, rule: &str) -> Option<String> {
-    let release = Release::parse(&case.release).unwrap();
-    let recovered = storescope_kafka::analysis::recover_without(
-        &case.store(),
-        &case.recovery_options(),
-        release,
-        true,
-        Some(rule),
-        &mut |_| {},
-    );
-    case.difference(recovered.unwrap().outcome.state.as_ref().unwrap())
-}
-
 /// Returns the store with one file replaced. Other partitions are unaffected by a partition's file,
 /// so they are left out, which is six times faster.
 fn with_file(case: &Case, path: &str, bytes: Vec<u8>) -> Store {

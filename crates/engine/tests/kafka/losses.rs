@@ -100,8 +100,6 @@ fn records_in_a_batch_too_large_to_decompress_are_not_counted() {
     assert!(counted.is_err(), "{counted:?}");
 }
 
-
-
 /// Kafka has no limit on a batch's expansion, so a truncation destroys an intact record.
 #[test]
 fn a_truncated_batch_that_is_too_large_to_decompress_is_intact() {
@@ -111,7 +109,6 @@ fn a_truncated_batch_that_is_too_large_to_decompress_is_intact() {
     let last = losses.last().unwrap();
     assert_eq!((last.slot.offset(), last.readable), (1, true));
 }
-
 
 /// The batch has 61 bytes and claims billions of records. It is tried with a valid and an invalid
 /// checksum.
@@ -165,7 +162,6 @@ fn store_of(log: Rc<dyn ReadAt>) -> Store {
     store.insert(StorePath::new("orders-0/00000000000000000000.log"), log);
     store
 }
-
 
 #[test]
 fn legacy_wrappers_that_expand_very_much_exhaust_the_budget() {

@@ -532,9 +532,10 @@ mod tests {
 
     #[test]
     fn the_inventory_classifies_every_recorded_setting_and_path() {
-        INVENTORY.assert_classifies(
-            include_str!("../../../tests/cases/hosts/kafka-settings.tsv"),
-            include_str!("../../../tests/cases/hosts/kafka-paths.txt"),
+        recorded::inventory::assert_classifies(
+            &INVENTORY,
+            include_str!("../../../../tests/cases/hosts/kafka-settings.tsv"),
+            include_str!("../../../../tests/cases/hosts/kafka-paths.txt"),
         );
     }
 }

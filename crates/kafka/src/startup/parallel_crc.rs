@@ -249,7 +249,7 @@ pub(crate) fn has_consistent_header(header: &BatchHeader) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use storescope_bytes::store::stripes::tests::ThreadedFile;
+    use recorded::host::VariedBlockFile;
 
     fn batch_around(records: &[u8]) -> Vec<u8> {
         batch_with(0, records)
@@ -270,7 +270,7 @@ mod tests {
         let (data, marker) = (batch_around(b"record"), batch_with(0x30, b"commit"));
         let (bytes, block) = ([&data[..], &marker, &data].concat(), 1000);
         let mut ahead = VerifiedBatches::for_range(
-            &ThreadedFile { bytes, block },
+            &VariedBlockFile::with_three_threads(bytes, block),
             0..201,
             BatchScanner::default(),
         )
@@ -289,7 +289,7 @@ mod tests {
         damaged[30] ^= 1;
         for block in 1..40 {
             let bytes = [good.repeat(20), damaged.clone(), good.clone()].concat();
-            let file = ThreadedFile { bytes, block };
+            let file = VariedBlockFile::with_three_threads(bytes, block);
             let mut ahead =
                 VerifiedBatches::for_range(&file, 0..file.size(), BatchScanner::default()).unwrap();
             let first_unverified =

@@ -115,10 +115,3 @@ fn a_broker_starts_with_the_bootstrap_file_that_the_real_one_starts_with() {
         .map(|(release, golden)| format!("{release} {}", golden["seed"]));
     assert_none(labels, found);
 }
-
-fn with_a_partition() -> OnDisk {
-    let store = OnDisk::empty("data");
-    std::fs::create_dir(store.0.join("orders-0")).unwrap();
-    std::fs::write(store.0.join("orders-0/00000000000000000000.log"), "").unwrap();
-    store
-}

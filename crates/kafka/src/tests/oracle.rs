@@ -125,33 +125,6 @@ fn every_rule_fires_and_without_any_one_of_them_some_case_comes_out_differently(
     );
 }
 
-/// Returns the store with one file replaced. Other partitions are unaffected by a partition's file,
-/// so they are left out, which is six times faster.
-fn with_file(case: &Case, path: &str, bytes: Vec<u8>) -> Store {
-    let mut unpacked = case.unpacked.clone();
-    if let Some((partition, _)) = path.split_once('/') {
-        let files = &mut unpacked.files;
-        files.retain(|path, _| path.split_once('/').is_none_or(|(dir, _)| dir == partition));
-        unpacked.dirs.retain(|dir| dir == partition);
-    }
-    unpacked.files.insert(path.to_owned(), bytes);
-    store_of(unpacked)
-}
-
-/// Asserts that the byte totals add up and that the map can be replayed.
-fn assert_consistent(store: &Store, asked: &RecoveryOptions) {
-    let outcome = operations::recover(store, asked, true, &mut |_| {})
-        .unwrap_or_else(|bad| panic!("{bad:?}"))
-        .outcome;
-    let ledger = &outcome.ledger;
-    assert_eq!(support::sum_of_parts(ledger), ledger.total.bytes);
-    outcome.map.at(&outcome.trace, u32::MAX);
-    Kafka
-        .check_integrity(store, asked, &outcome, &mut |_| {})
-        .unwrap_or_else(|bad| panic!("{bad:?}"));
-    Kafka.dump_log_as_json(store, asked, &mut |_| {}).unwrap();
-}
-
 /// A truncated index stops 0.8, is rebuilt by 0.10, and is not checked from 2.3 on.
 #[test]
 fn the_old_versions_start_or_refuse_by_their_own_rules() {

@@ -15,8 +15,6 @@ use storescope_model::broker::{StartupSimulator, StoreBrowser, StoreDetector};
 use storescope_model::lab_action::{SimulatedMessageSpec, SimulatedWriteOrFault, WriteStage};
 use storescope_model::result::outcome::EndKind;
 
-const RELEASES: [&str; 5] = ["4.9.3", "4.9.8", "5.1.4", "5.3.3", "5.5.1"];
-
 /// Decodes every uncompressed batch of a real log and encodes it again.
 #[test]
 fn a_batch_is_written_as_the_real_broker_stores_it() {
@@ -65,37 +63,4 @@ fn a_batch_is_written_as_the_real_broker_stores_it() {
         }
         assert!(written > 200, "{release}: {written}");
     }
-}
-
-fn append_and_recover(
-    store: &Store,
-    asked: &RecoveryOptions,
-    message: &SimulatedMessageSpec,
-    until: WriteStage,
-) -> (Store, Outcome) {
-    let life = SimulatedWriteOrFault::Live {
-        message: message.clone(),
-        until,
-    };
-    let left = after(store, asked, &[life]).unwrap();
-    let next = operations::recover(&left, asked, false, &mut |_| {}).unwrap();
-    assert_eq!(next.outcome.end.kind, EndKind::Started, "{until:?}");
-    (left, next.outcome)
-}
-
-fn messages(store: &Store, asked: &RecoveryOptions) -> usize {
-    let mut all = 0;
-    let broker = Kafka;
-    broker
-        .for_each_log_entry(store, asked, &mut |_, _, _| all += 1)
-        .unwrap();
-    all
-}
-
-fn after(
-    store: &Store,
-    asked: &RecoveryOptions,
-    actions: &[SimulatedWriteOrFault],
-) -> Result<Store, SimulationError> {
-    faults::apply_actions(store, asked, actions).map(|left| left.store)
 }

@@ -747,7 +747,7 @@ findings! {
         pub JOINED_LATE = "joined-late",
         pub QUEUE_OUTLIVED = "queue-outlived" as WithholdsMessages,
         pub SERVER_LOG_DAMAGED = "server-log-damaged" as InputNote,
-        pub(crate) SERVER_LOG_ENCODING = "server-log-encoding" as InputNote,
+        pub SERVER_LOG_ENCODING = "server-log-encoding" as InputNote,
         pub SETTING_IGNORED = "setting-ignored" as InputNote,
         pub PATH_NOT_READ = "path-not-read" as UnsimulatedFeature,
         pub(crate) SETTING_NOT_FOLLOWED = "setting-not-followed" as UnsimulatedFeature,

@@ -124,11 +124,14 @@ mod tests {
     use super::*;
     use crate::format::consume_queue::Unit;
     use crate::format::layout::QueueKey;
-    use storescope_bytes::store::stripes::tests::ThreadedFile;
+    use recorded::host::VariedBlockFile;
 
     fn queued_bytes(starts: [i64; 2], entries: &[Unit]) -> [i64; 2] {
         let bytes = entries.iter().flat_map(|entry| entry.to_bytes()).collect();
-        let (data, topic) = (ThreadedFile { bytes, block: 40 }, String::new());
+        let (data, topic) = (
+            VariedBlockFile::with_three_threads(bytes, 40),
+            String::new(),
+        );
         let file = SummarizedQueueFile::new(&QueueKey { topic, id: 0 }, 0, &data);
         let mut totals = [0; 2];
         add_queued_bytes(file, u64::MAX, &starts, &mut totals).unwrap();

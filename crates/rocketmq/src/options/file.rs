@@ -522,7 +522,7 @@ mod tests {
 
     #[test]
     fn a_version_reads_exactly_the_settings_that_its_class_has_setters_for() {
-        let recorded = include_str!("../../../tests/cases/rocketmq/setters.tsv");
+        let recorded = include_str!("../../../../tests/cases/rocketmq/setters.tsv");
         let rows = recorded.lines().map(|row| row.split_once('\t').unwrap());
         let added = rows.clone().flat_map(|(_, changes)| changes.split(' '));
         let mut used = Vec::from_iter(added.filter_map(|change| change.strip_prefix('+')));

@@ -799,14 +799,15 @@ mod tests {
     #[test]
     fn the_inventory_classifies_every_recorded_setting_and_path() {
         let mut settings =
-            include_str!("../../../tests/cases/hosts/rocketmq-settings.tsv").to_owned();
+            include_str!("../../../../tests/cases/hosts/rocketmq-settings.tsv").to_owned();
         // These are the setters of all other versions, without their defaults.
-        let changes = include_str!("../../../tests/cases/rocketmq/setters.tsv").split_whitespace();
+        let changes =
+            include_str!("../../../../tests/cases/rocketmq/setters.tsv").split_whitespace();
         for key in changes.filter_map(|change| change.strip_prefix('+')) {
             settings.extend([key, "\t\n"]);
         }
-        let paths = include_str!("../../../tests/cases/hosts/rocketmq-paths.txt");
-        INVENTORY.assert_classifies(&settings, paths);
+        let paths = include_str!("../../../../tests/cases/hosts/rocketmq-paths.txt");
+        recorded::inventory::assert_classifies(&INVENTORY, &settings, paths);
     }
 
     #[test]

@@ -39,36 +39,3 @@ fn a_message_is_written_as_the_real_broker_writes_it() {
         assert!(written > 50, "{release}: {written}");
     }
 }
-
-fn append_and_recover(
-    store: &Store,
-    asked: &RecoveryOptions,
-    message: &SimulatedMessageSpec,
-    until: WriteStage,
-) -> (Store, Outcome) {
-    let life = SimulatedWriteOrFault::Live {
-        message: message.clone(),
-        until,
-    };
-    let left = after(store, asked, &[life]).unwrap();
-    let next = operations::recover(&left, asked, false, &mut |_| {}).unwrap();
-    assert_eq!(next.outcome.end.kind, EndKind::Started, "{until:?}");
-    (left, next.outcome)
-}
-
-fn messages(store: &Store, asked: &RecoveryOptions) -> usize {
-    let mut all = 0;
-    let broker = RocketMq;
-    broker
-        .for_each_log_entry(store, asked, &mut |_, _, _| all += 1)
-        .unwrap();
-    all
-}
-
-fn after(
-    store: &Store,
-    asked: &RecoveryOptions,
-    actions: &[SimulatedWriteOrFault],
-) -> Result<Store, SimulationError> {
-    faults::apply_actions(store, asked, actions).map(|left| left.store)
-}

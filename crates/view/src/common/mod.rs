@@ -8,7 +8,6 @@
 //! | [`broker_terms`] | Chooses a text where the brokers use different terms. |
 //! | [`element`] | The element tree of diagrams and essays. |
 //! | [`glossary`] | Finds technical terms in sentences. |
-//! | `html` | Escapes text for HTML and SVG. |
 //! | `name_list` | Shortens a list of names. |
 //! | [`scale`] | Converts between log offsets and pixels. |
 //! | [`scroll`] | Virtual scrolling of long tables. |
@@ -18,7 +17,6 @@
 pub mod broker_terms;
 pub mod element;
 pub mod glossary;
-pub(crate) mod html;
 pub(crate) mod name_list;
 pub mod scale;
 pub mod scroll;

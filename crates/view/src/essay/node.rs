@@ -1,13 +1,13 @@
 //! The HTML elements of the course.
 
 use crate::common::element::Element;
-use crate::common::html::escape;
 use crate::course::control::Control;
 use crate::course::essay::Essay;
 use crate::course::scene::Scene;
 use crate::navigation::route::Route;
 use storescope_language::{Language, Sentence, TextStyle};
-use storescope_texts::prose::{colour_of, escape, spans};
+use storescope_texts::html::escape;
+use storescope_texts::prose::{colour_of, spans};
 
 /// What happens when the reader operates an element.
 #[derive(Clone, Debug)]

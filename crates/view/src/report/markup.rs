@@ -1,8 +1,8 @@
 //! The style sheet and the escaping that the HTML report and its SVG diagram share.
 
-use crate::common::html;
 use std::borrow::Cow;
 use storescope_language::escape::is_control_or_bidi;
+use storescope_texts::html;
 
 pub(super) const STYLE: &str = concat!(include_str!("style.css"), include_str!("picture.css"));
 

@@ -330,8 +330,8 @@ impl QueueSummaryPrefetcher {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use recorded::host::VariedBlockFile;
     use std::rc::Rc;
-    use storescope_bytes::store::stripes::tests::ThreadedFile;
     use storescope_bytes::store::{Store, StorePath};
 
     /// The queue file has an invalid entry in the middle, as after a lost page. The broker never
@@ -354,7 +354,10 @@ mod tests {
             let mut store = Store::new("store");
             for name in ["passed by", "read"] {
                 let bytes = (0..100).map(unit).flat_map(Unit::to_bytes).collect();
-                store.insert(StorePath::new(name), Rc::new(ThreadedFile { bytes, block }));
+                store.insert(
+                    StorePath::new(name),
+                    Rc::new(VariedBlockFile::with_three_threads(bytes, block)),
+                );
             }
             let disk = Overlay::over(&store);
             let mut ahead =
@@ -372,7 +375,10 @@ mod tests {
             tags_code: 0,
         };
         let bytes = (0..303).map(unit).flat_map(Unit::to_bytes).collect();
-        let (data, topic) = (ThreadedFile { bytes, block: 9000 }, "orders".to_owned());
+        let (data, topic) = (
+            VariedBlockFile::with_three_threads(bytes, 9000),
+            "orders".to_owned(),
+        );
         let mut visited = Vec::new();
         SummarizedQueueFile::new(&QueueKey { topic, id: 0 }, 0, &data)
             .for_each_summary(

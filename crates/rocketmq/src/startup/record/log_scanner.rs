@@ -123,7 +123,7 @@ mod tests {
     use super::super::check_message::tests::encode_message;
     use super::super::summary::integrity_options;
     use super::*;
-    use storescope_bytes::store::stripes::tests::ThreadedFile;
+    use recorded::host::VariedBlockFile;
 
     /// Real logs contain both kinds of false record: mirroring tools send stored messages as
     /// message bodies, and intact records can follow a partly written one.
@@ -135,10 +135,7 @@ mod tests {
             .collect();
         let bytes = [&good, &[0; 9][..], &inner.repeat(30)].concat();
         for block in 1..80 {
-            let file = ThreadedFile {
-                bytes: bytes.clone(),
-                block,
-            };
+            let file = VariedBlockFile::with_three_threads(bytes.clone(), block);
             let mut scanner = LogScanner::new(&file, 0..file.size());
             let (mut at, mut topics) = (0, Vec::new());
             while let (RecordCheckResult::Message(request), texts) =

@@ -100,7 +100,8 @@ fn check(mut args: GuardedStore) -> Result<Round, Failure> {
         args.guard.repair_folder = None;
     }
     // This comes first, because a half-repaired store may fail its analysis.
-    if let Some(round) = settle_interrupted_repair(&args, Mark::in_directories(&args.common.paths)) {
+    if let Some(round) = settle_interrupted_repair(&args, Mark::in_directories(&args.common.paths))
+    {
         return completed.map(|_| round);
     }
     let unread = completed.iter().flat_map(|gaps| &gaps.unread_directories);

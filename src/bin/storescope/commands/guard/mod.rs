@@ -400,9 +400,7 @@ fn exit_on_termination_signal() -> io::Result<()> {
 }
 
 /// Starts this program again as the checker. Its standard input closes when this process ends.
-fn spawn_checker(
-    unchecked: Option<&FoundStore>,
-) -> io::Result<(Child, Receiver<Report>)> {
+fn spawn_checker(unchecked: Option<&FoundStore>) -> io::Result<(Child, Receiver<Report>)> {
     let mut command = Command::new(std::env::current_exe()?);
     FoundStore::pass(unchecked, &mut command)?;
     let mut child = command

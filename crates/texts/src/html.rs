@@ -1,5 +1,4 @@
-//! Escapes text for HTML and SVG. The build of the site compiles this file too, so it uses nothing
-//! else of the library.
+//! Escapes text for HTML and SVG.
 
 use std::borrow::Cow;
 
