@@ -72,7 +72,7 @@ impl<'a> Grounds<'a> {
         self.problems.iter().flat_map(|problem| &problem.remedies)
     }
 
-    pub fn most_urgent_remedy(&self) -> Option<&Remedy> {
+    pub(crate) fn most_urgent_remedy(&self) -> Option<&Remedy> {
         self.remedies().min_by_key(|remedy| remedy.urgency())
     }
 
@@ -110,7 +110,7 @@ impl<'a> Grounds<'a> {
 
     /// Returns the index of the plan that the advice is to follow: the best one, unless the steps
     /// correct offsets with another.
-    pub fn advised_plan_index(&self) -> Option<usize> {
+    pub(crate) fn advised_plan_index(&self) -> Option<usize> {
         let is_blocked = |remedy: &Remedy| remedy.precedes_plans() || *remedy == Remedy::Unblock;
         if self.doubt.is_some() || self.remedies().any(is_blocked) {
             return None;
@@ -132,7 +132,7 @@ impl<'a> Grounds<'a> {
     }
 
     /// Returns the known costs of all problems if the store is started as it is.
-    pub fn cost_as_it_is(&self) -> Cost {
+    pub(crate) fn cost_as_it_is(&self) -> Cost {
         self.as_it_is().unwrap_or_default().total
     }
 

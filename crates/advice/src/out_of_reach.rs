@@ -19,7 +19,7 @@ pub(super) struct OutOfReach<'p> {
 impl OutOfReach<'_> {
     /// Returns true if the node may join as a slave. It then fetches the log's end again, and its
     /// master serves the consumers.
-    pub fn harms_only_leader(&self) -> bool {
+    pub(crate) fn harms_only_leader(&self) -> bool {
         self.problem.role == Some(ReplicationRole::Elected)
     }
 }

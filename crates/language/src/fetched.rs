@@ -51,7 +51,7 @@ pub(super) fn on_demand_text_tables(language: Language) -> impl Iterator<Item = 
 }
 
 /// Enables the compiled-in texts. A WebAssembly module that does not fetch texts must call this.
-pub fn enable_compiled_in() {
+pub(crate) fn enable_compiled_in() {
     COMPILED_IN.get_or_init(|| (MORE_ENGLISH, CHINESE));
 }
 

@@ -146,10 +146,10 @@ fn append_key(
 /// The values of RocksDB's `CompressionType` that can be decompressed.
 mod compression {
     pub const NONE: u8 = 0;
-    pub const SNAPPY: u8 = 1;
-    pub const ZLIB: u8 = 2;
-    pub const LZ4: u8 = 4;
-    pub const LZ4_HC: u8 = 5;
+    pub(crate) const SNAPPY: u8 = 1;
+    pub(crate) const ZLIB: u8 = 2;
+    pub(crate) const LZ4: u8 = 4;
+    pub(crate) const LZ4_HC: u8 = 5;
     pub const ZSTD: u8 = 7;
 }
 

@@ -17,11 +17,11 @@
 
 #![cfg_attr(test, allow(clippy::restriction, reason = "tests may panic"))]
 
-pub mod block;
-pub mod entries;
-pub mod manifest;
-pub mod record_log;
-pub mod table;
+mod block;
+mod entries;
+mod manifest;
+mod record_log;
+mod table;
 pub mod varint;
 pub mod write_ahead;
 

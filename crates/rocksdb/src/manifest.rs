@@ -181,7 +181,7 @@ impl ColumnFamilyFiles {
 }
 
 /// Returns the write-ahead logs in `folder`, such as `000012.log`, by number.
-pub fn write_ahead_logs(store: &Store, folder: &StorePath) -> BTreeMap<u64, StorePath> {
+pub(crate) fn write_ahead_logs(store: &Store, folder: &StorePath) -> BTreeMap<u64, StorePath> {
     let entries = store.list(folder).unwrap_or_default();
     let numbered = entries.into_iter().filter_map(|entry| {
         let number = entry.name.strip_suffix(".log")?.parse().ok()?;
@@ -213,26 +213,26 @@ const SAFE_TO_IGNORE_MASK: u64 = 1 << 13;
 
 /// The tags of a manifest record's fields, as RocksDB's `version_edit.h` names them.
 mod tag {
-    pub const COMPARATOR: u64 = 1;
-    pub const LOG_NUMBER: u64 = 2;
-    pub const NEXT_FILE_NUMBER: u64 = 3;
-    pub const LAST_SEQUENCE: u64 = 4;
-    pub const COMPACT_CURSOR: u64 = 5;
-    pub const DELETED_FILE: u64 = 6;
-    pub const NEW_FILE: u64 = 7;
-    pub const PREV_LOG_NUMBER: u64 = 9;
-    pub const MIN_LOG_NUMBER_TO_KEEP: u64 = 10;
-    pub const NEW_FILE_2: u64 = 100;
-    pub const NEW_FILE_3: u64 = 102;
-    pub const NEW_FILE_4: u64 = 103;
-    pub const COLUMN_FAMILY: u64 = 200;
-    pub const COLUMN_FAMILY_ADD: u64 = 201;
-    pub const COLUMN_FAMILY_DROP: u64 = 202;
-    pub const MAX_COLUMN_FAMILY: u64 = 203;
-    pub const IN_ATOMIC_GROUP: u64 = 300;
+    pub(crate) const COMPARATOR: u64 = 1;
+    pub(crate) const LOG_NUMBER: u64 = 2;
+    pub(crate) const NEXT_FILE_NUMBER: u64 = 3;
+    pub(crate) const LAST_SEQUENCE: u64 = 4;
+    pub(crate) const COMPACT_CURSOR: u64 = 5;
+    pub(crate) const DELETED_FILE: u64 = 6;
+    pub(crate) const NEW_FILE: u64 = 7;
+    pub(crate) const PREV_LOG_NUMBER: u64 = 9;
+    pub(crate) const MIN_LOG_NUMBER_TO_KEEP: u64 = 10;
+    pub(crate) const NEW_FILE_2: u64 = 100;
+    pub(crate) const NEW_FILE_3: u64 = 102;
+    pub(crate) const NEW_FILE_4: u64 = 103;
+    pub(crate) const COLUMN_FAMILY: u64 = 200;
+    pub(crate) const COLUMN_FAMILY_ADD: u64 = 201;
+    pub(crate) const COLUMN_FAMILY_DROP: u64 = 202;
+    pub(crate) const MAX_COLUMN_FAMILY: u64 = 203;
+    pub(crate) const IN_ATOMIC_GROUP: u64 = 300;
     /// Ends the custom fields of a [`NEW_FILE_4`].
-    pub const TERMINATE: u64 = 1;
-    pub const UNIQUE_ID: u64 = 12;
+    pub(crate) const TERMINATE: u64 = 1;
+    pub(crate) const UNIQUE_ID: u64 = 12;
 }
 
 impl VersionEdit {

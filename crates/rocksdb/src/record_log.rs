@@ -31,7 +31,7 @@ const LAST: u8 = 4;
 
 /// The result of reading the next record.
 #[derive(Debug, PartialEq, Eq)]
-pub enum NextRecord {
+pub(crate) enum NextRecord {
     Record(Vec<u8>),
     /// Corrupt bytes. The reader skips the rest of their block.
     Damaged,
@@ -77,7 +77,7 @@ fn stored_len(data: &[u8]) -> u64 {
 }
 
 /// Reads the records of one log file in order.
-pub struct RecordLog<'f> {
+pub(crate) struct RecordLog<'f> {
     file: &'f dyn ReadAt,
     position: u64,
     block: Vec<u8>,
@@ -106,7 +106,7 @@ impl<'f> RecordLog<'f> {
     }
 
     /// Reads the next record and joins its fragments.
-    pub fn next_record(&mut self) -> Result<NextRecord, ReadError> {
+    pub(crate) fn next_record(&mut self) -> Result<NextRecord, ReadError> {
         loop {
             match (self.next_fragment()?, self.partial_record.take()) {
                 (Fragment::Data(FULL, bytes), None) => return Ok(NextRecord::Record(bytes)),

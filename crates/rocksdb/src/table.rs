@@ -304,7 +304,7 @@ impl Table {
 
     /// Returns the highest sequence number of the range tombstones that cover a key, or 0 if there
     /// is none.
-    pub fn deleted_at(&self, key: &[u8]) -> u64 {
+    pub(crate) fn deleted_at(&self, key: &[u8]) -> u64 {
         let over = |deleted: &&RangeTombstone| *deleted.from <= *key && *key < *deleted.to;
         let over = self.range_tombstones.iter().filter(over);
         over.map(|deleted| deleted.sequence).max().unwrap_or(0)

@@ -4,7 +4,7 @@
 /// Reads values from the front of a slice. Each method returns `None` if the bytes end too early or
 /// are malformed.
 #[derive(Clone, Copy)]
-pub struct SliceReader<'a>(pub &'a [u8]);
+pub(crate) struct SliceReader<'a>(pub &'a [u8]);
 
 impl<'a> SliceReader<'a> {
     /// Returns the number of bytes that have not been read.

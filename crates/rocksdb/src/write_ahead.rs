@@ -27,7 +27,7 @@ pub enum WalRecoveryMode {
 
 /// The unflushed changes of a column family, which are newer than all of its tables.
 #[derive(Default)]
-pub struct Memtable {
+pub(crate) struct Memtable {
     /// The latest value of each key, or `None` for a deletion.
     pub keys: BTreeMap<Vec<u8>, Option<Vec<u8>>>,
     /// The half-open key ranges that are deleted from the tables.
@@ -180,16 +180,16 @@ impl Memtable {
 
 /// The types of a batch's changes (`ValueType`). Those with `FAMILY` name their column family.
 mod kind {
-    pub const DELETION: u8 = 0x00;
+    pub(crate) const DELETION: u8 = 0x00;
     pub const VALUE: u8 = 0x01;
-    pub const LOG_DATA: u8 = 0x03;
-    pub const FAMILY_DELETION: u8 = 0x04;
-    pub const FAMILY_VALUE: u8 = 0x05;
-    pub const SINGLE_DELETION: u8 = 0x07;
-    pub const FAMILY_SINGLE_DELETION: u8 = 0x08;
-    pub const NOOP: u8 = 0x0d;
-    pub const FAMILY_RANGE_DELETION: u8 = 0x0e;
-    pub const RANGE_DELETION: u8 = 0x0f;
+    pub(crate) const LOG_DATA: u8 = 0x03;
+    pub(crate) const FAMILY_DELETION: u8 = 0x04;
+    pub(crate) const FAMILY_VALUE: u8 = 0x05;
+    pub(crate) const SINGLE_DELETION: u8 = 0x07;
+    pub(crate) const FAMILY_SINGLE_DELETION: u8 = 0x08;
+    pub(crate) const NOOP: u8 = 0x0d;
+    pub(crate) const FAMILY_RANGE_DELETION: u8 = 0x0e;
+    pub(crate) const RANGE_DELETION: u8 = 0x0f;
 }
 
 struct WriteBatch<'a> {

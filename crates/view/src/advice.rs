@@ -56,7 +56,7 @@ impl Diagnosed<'_> {
 
 /// Like [`Diagnosed::stated_advice`], for a result that comes without an analysis. `plans` are
 /// `None` if they could not be assessed.
-pub fn advice_for_json(outcome: &Outcome, plans: Option<&[Plan]>) -> Advice {
+pub(crate) fn advice_for_json(outcome: &Outcome, plans: Option<&[Plan]>) -> Advice {
     with_diagnosis(outcome, plans, |diagnosed| {
         diagnosed.stated_advice(&Invocation::default())
     })

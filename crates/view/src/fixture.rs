@@ -20,10 +20,10 @@ static BROKER_INFO: BrokerInfo = BrokerInfo {
 };
 
 /// The offset at which the log is truncated.
-pub const TRUNCATION_OFFSET: i64 = 3000;
+pub(crate) const TRUNCATION_OFFSET: i64 = 3000;
 /// The index of the queue `Order/1` in `StoreMap::lanes`. That queue has an entry that points past
 /// the end of the valid log.
-pub const ORDER_1: usize = 2;
+pub(crate) const ORDER_1: usize = 2;
 const COMMIT_LOG: usize = 0;
 const ORDER_0: usize = 1;
 const PAY_10: usize = 3;
@@ -33,7 +33,7 @@ const INDEX: usize = 5;
 const LAST_LOG_FILE: usize = 2;
 const INDEX_FILE: usize = 3;
 /// The step that stops the scan.
-pub const STEP_STOP: u32 = 10;
+pub(crate) const STEP_STOP: u32 = 10;
 
 fn step(number: u32, phase: Phase, rule: &str, facts: Facts, changes: Vec<Change>) -> Step {
     Step {
@@ -91,7 +91,7 @@ fn lane(kind: LaneKind, name: &str) -> Lane {
 
 /// Returns a synthetic RocketMQ recovery result, in which a corrupt message at offset 3000
 /// truncates the log.
-pub fn crashed_outcome() -> Outcome {
+pub(crate) fn crashed_outcome() -> Outcome {
     Outcome {
         marks: [(
             Mark::new("processOffset"),

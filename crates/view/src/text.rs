@@ -171,7 +171,7 @@ fn finding_lines(finding: &Finding, language: Language) -> [String; 2] {
 
 /// Says how much the check has read and found. Consume queues are mentioned only if the store has
 /// entries in them.
-pub fn check_totals(checked: &CheckReport, language: Language) -> Sentence {
+pub(crate) fn check_totals(checked: &CheckReport, language: Language) -> Sentence {
     let seen = &checked.seen;
     let facts = facts! {
         messages = seen.messages,
@@ -186,7 +186,7 @@ pub fn check_totals(checked: &CheckReport, language: Language) -> Sentence {
 }
 
 /// Returns the label of a severity.
-pub fn severity_label(severity: Severity, language: Language) -> &'static str {
+pub(crate) fn severity_label(severity: Severity, language: Language) -> &'static str {
     match severity {
         Severity::Error => language.text(keys::SEVERITY_ERROR),
         Severity::Warning => language.text(keys::SEVERITY_WARNING),

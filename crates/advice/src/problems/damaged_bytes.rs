@@ -72,7 +72,7 @@ impl<'o> DamagedBytes<'o> {
     }
 
     /// Returns the bytes of a log that a finding is about, or that its entry points to.
-    pub fn extent_of(&self, finding: &Finding) -> Option<Extent> {
+    pub(crate) fn extent_of(&self, finding: &Finding) -> Option<Extent> {
         let stated = stated_scopes(finding).iter().find_map(|scope| match scope {
             Scope::Bytes { file, from, to } => Some(Extent {
                 log: file.clone(),

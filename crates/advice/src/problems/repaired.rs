@@ -27,12 +27,12 @@ impl RepairedScopes {
     }
 
     /// Returns true if the plan edits the file at `path`, or a folder above it.
-    pub fn contains_file(&self, path: &StorePath) -> bool {
+    pub(crate) fn contains_file(&self, path: &StorePath) -> bool {
         let parent = |path: &StorePath| path.as_str().contains('/').then(|| path.parent());
         successors(Some(path.clone()), parent).any(|path| self.0.contains(&Scope::File { path }))
     }
 
-    pub fn contains_cause_of(&self, problem: &Problem) -> bool {
+    pub(crate) fn contains_cause_of(&self, problem: &Problem) -> bool {
         let mut places = problem.places.iter();
         places.any(|place| self.contains_file(&place.file))
     }

@@ -43,7 +43,7 @@ struct ColumnEncoding {
 
 impl CompressedPage {
     /// Compresses a page. Returns `None` if the result would be more than half the original size.
-    pub fn compress(page: &[u8]) -> Option<Self> {
+    pub(crate) fn compress(page: &[u8]) -> Option<Self> {
         ROW_LENGTHS
             .into_iter()
             .find_map(|row| Self::compress_rows(row, page))

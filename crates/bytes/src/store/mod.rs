@@ -31,7 +31,7 @@ mod written_page;
 
 pub use read_at::{MemoryFileWithMtime, ReadAt, ReadError};
 pub use read_at::{read_at_most, read_range};
-pub use scratch::{ScratchFile, TEMP_FILE, TempFileFactory};
+pub(crate) use scratch::{ScratchFile, TEMP_FILE, TempFileFactory};
 pub use surroundings::NearbyFiles;
 pub use window::{PAGE, ReadWindow};
 

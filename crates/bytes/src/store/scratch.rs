@@ -11,7 +11,7 @@ pub type TempFileFactory = fn() -> io::Result<Box<dyn ScratchFile>>;
 
 /// This platform's way to create a temporary file.
 #[cfg(not(target_arch = "wasm32"))]
-pub const TEMP_FILE: Option<TempFileFactory> = Some(super::disk::temp_file);
+pub(crate) const TEMP_FILE: Option<TempFileFactory> = Some(super::disk::temp_file);
 /// A browser has no temporary files.
 #[cfg(target_arch = "wasm32")]
-pub const TEMP_FILE: Option<TempFileFactory> = None;
+pub(crate) const TEMP_FILE: Option<TempFileFactory> = None;

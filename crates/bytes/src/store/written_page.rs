@@ -26,7 +26,7 @@ impl Page {
     }
 
     /// Returns the bytes for writing, and decompresses them if necessary.
-    pub fn bytes_mut(&mut self) -> &mut Vec<u8> {
+    pub(crate) fn bytes_mut(&mut self) -> &mut Vec<u8> {
         if let Some(packed) = self.packed.take() {
             self.bytes = packed.decompress();
         }
@@ -34,7 +34,7 @@ impl Page {
     }
 
     /// Returns true if the pages are equal, and that can be seen without decompressing them.
-    pub fn is_known_to_equal(&self, other: &Self) -> bool {
+    pub(crate) fn is_known_to_equal(&self, other: &Self) -> bool {
         let are_plain = self.packed.is_none() && other.packed.is_none();
         std::ptr::eq(self, other)
             || (are_plain

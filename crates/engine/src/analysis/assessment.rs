@@ -140,7 +140,7 @@ impl LossRunCollector {
         self.topics.top_by_losses(usize::MAX)
     }
 
-    pub fn into_rows(self) -> Vec<Loss> {
+    pub(crate) fn into_rows(self) -> Vec<Loss> {
         let queues = self.others.into_values().flat_map(BTreeMap::into_values);
         self.first
             .into_iter()

@@ -59,7 +59,7 @@ pub fn compare(
 }
 
 /// Like [`compare`], for nodes that may be on other hosts or in summary files.
-pub fn compare_peers(peers: &mut [&mut dyn Peer]) -> Result<ReplicaComparison, Explanation> {
+pub(crate) fn compare_peers(peers: &mut [&mut dyn Peer]) -> Result<ReplicaComparison, Explanation> {
     compare_remaining_peers(peers, &BTreeSet::new())
 }
 

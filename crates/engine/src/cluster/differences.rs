@@ -320,7 +320,7 @@ impl CopiesComparison {
 
     /// Returns where two copies of the metadata log begin to have different histories. An old
     /// leader's uncommitted records are no such fork, because a later epoch replaces them.
-    pub fn metadata_fork(&self) -> Option<i64> {
+    pub(crate) fn metadata_fork(&self) -> Option<i64> {
         let copies = self.replicas.iter().filter(|copy| copy.info.is_metadata);
         let forks = copies.flat_map(|copy| {
             copy.lacks.values().filter_map(|missing| {
@@ -356,7 +356,7 @@ impl CopiesComparison {
 
     /// Returns true if another node has a better copy of this log than `node`. The metadata log is
     /// ignored, because it always differs between nodes.
-    pub fn is_outranked(&self, node: usize) -> bool {
+    pub(crate) fn is_outranked(&self, node: usize) -> bool {
         let mut copies = self.replicas.iter();
         let own = copies.find(|replica| replica.node == node && !replica.info.is_metadata);
         own.is_some_and(|own| {
@@ -380,7 +380,11 @@ impl CopiesComparison {
 
     /// Chooses the leader and summarizes the comparison, or returns `None` if all copies are empty.
     /// `worse_copies` counts, for each node, the logs of which another node has a better copy.
-    pub fn to_compared_log(&self, name: &str, worse_copies: &[usize]) -> Option<ComparedLog> {
+    pub(crate) fn to_compared_log(
+        &self,
+        name: &str,
+        worse_copies: &[usize],
+    ) -> Option<ComparedLog> {
         let is_empty = |replica: &ReplicaStats| replica.last.is_none() && replica.damaged == 0;
         if self.replicas.iter().all(is_empty) {
             return None;

@@ -111,12 +111,12 @@ impl<'l> History<'l> {
     }
 
     /// Returns true unless a replica that takes no part may still have what a filler would hide.
-    pub fn allows_fillers(&self) -> bool {
+    pub(crate) fn allows_fillers(&self) -> bool {
         self.log.is_closed && !matches!(self.base, Base::Only(_))
     }
 
     /// Yields the runs of a copy that can be compared.
-    pub fn runs_of(&self, copy: &'l Replica) -> impl Iterator<Item = &'l Run> + use<'l> {
+    pub(crate) fn runs_of(&self, copy: &'l Replica) -> impl Iterator<Item = &'l Run> + use<'l> {
         let from = self.log.compared_from();
         copy.log
             .runs
@@ -128,7 +128,7 @@ impl<'l> History<'l> {
         self.slots.get(&self.log.cell_of(run.offset))
     }
 
-    pub fn is_in_old_fork(&self, copy: &Replica, run: &Run) -> bool {
+    pub(crate) fn is_in_old_fork(&self, copy: &Replica, run: &Run) -> bool {
         let mut forks = self.old_forks.iter();
         forks.any(|(node, offsets)| *node == copy.node && offsets.contains(&run.offset))
     }
@@ -144,7 +144,7 @@ impl<'l> History<'l> {
     }
 
     /// Removes the entries from `offset` on, and any padding before them.
-    pub fn end_at(&mut self, offset: i64) {
+    pub(crate) fn end_at(&mut self, offset: i64) {
         while let Some(last) = self.slots.last_entry()
             && (last.get().run.offset >= offset || last.get().run.is_padding())
         {
@@ -167,7 +167,7 @@ impl<'l> History<'l> {
         run.is_suspect && runs.any(|other| other.is_filler && other.overlaps(run))
     }
 
-    pub fn is_newer_than_all_joined(&self, copy: &Replica) -> bool {
+    pub(crate) fn is_newer_than_all_joined(&self, copy: &Replica) -> bool {
         let newest = |epochs: &EpochStarts| epochs.last().map(|(epoch, _)| *epoch);
         newest(&copy.log.known_epochs()) > newest(&self.epochs)
     }

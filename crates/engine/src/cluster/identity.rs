@@ -22,7 +22,7 @@ pub(super) fn group_of(store: &Store) -> Result<GroupIdentity, ReadError> {
 
 /// Returns an error if two stores, each with its name, belong to different groups. Its text key is
 /// `nodes.<id>`.
-pub fn ensure_same_group(stores: [(&str, &Store); 2]) -> Result<(), Explanation> {
+pub(crate) fn ensure_same_group(stores: [(&str, &Store); 2]) -> Result<(), Explanation> {
     let [(left, left_store), (right, right_store)] = stores;
     let [ours, theirs] = [left_store, right_store].map(|store| group_of(store).map_err(unread));
     ensure_same_names((left, &ours?), (right, &theirs?))

@@ -135,7 +135,7 @@ impl LocalLogs {
         Ok(())
     }
 
-    pub fn record_startup(&mut self, started: &RecoveryResult) {
+    pub(crate) fn record_startup(&mut self, started: &RecoveryResult) {
         let (node, outcome) = (&mut self.identity, &started.outcome);
         node.broker.clone_from(&outcome.broker.family);
         node.has_partitions = outcome.broker.has_partitions();
@@ -188,7 +188,7 @@ impl LocalLogs {
     }
 
     /// Returns the logs with enough digests for a summary file, which cannot be asked for more.
-    pub fn detailed_logs(&mut self) -> Result<BTreeMap<String, LogSummary>, ReadError> {
+    pub(crate) fn detailed_logs(&mut self) -> Result<BTreeMap<String, LogSummary>, ReadError> {
         let logs = self.summary().logs.into_iter();
         let count = logs.len();
         self.divide(
@@ -436,7 +436,7 @@ impl LocalLogs {
     }
 
     /// Returns the logs whose entries `edits` would change, with the number of messages gained.
-    pub fn changed_by(&self, edits: &[Edit]) -> Result<BTreeMap<String, u64>, ReadError> {
+    pub(crate) fn changed_by(&self, edits: &[Edit]) -> Result<BTreeMap<String, u64>, ReadError> {
         let paths: BTreeSet<_> = edits.iter().filter_map(Edit::path).cloned().collect();
         let mut changed = BTreeMap::new();
         if paths.is_empty() {

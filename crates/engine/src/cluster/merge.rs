@@ -27,14 +27,14 @@ impl<'l> ReplicaLogCursor<'l> {
     }
 
     /// Returns true if this copy has the same entry.
-    pub fn has_entry(&self, other: &Run) -> bool {
+    pub(crate) fn has_entry(&self, other: &Run) -> bool {
         self.entry_at(other.offset)
             .is_some_and(|entry| entry.hash == other.hash)
     }
 
     /// Returns an entry of this copy whose offsets overlap those of `other`. It may be a filler
     /// that a repair wrote.
-    pub fn overlapping_entry(&self, other: &Run) -> Option<&Run> {
+    pub(crate) fn overlapping_entry(&self, other: &Run) -> Option<&Run> {
         let mut near = self.latest.into_iter().chain(self.upcoming.first());
         near.find(|entry| entry.overlaps(other))
     }

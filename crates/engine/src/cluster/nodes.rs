@@ -17,7 +17,7 @@ use storescope_model::{Fact, Progress};
 
 /// Returns a node's consumer offsets, from a JSON file or by simulating the startup on its store.
 /// The text key of an error is `nodes.<id>`.
-pub fn read_node_offsets(
+pub(crate) fn read_node_offsets(
     input: Store,
     options: &RecoveryOptions,
     progress: &mut dyn FnMut(Progress),

@@ -103,7 +103,7 @@ impl LogPlan {
     }
 
     /// Adds the export of the old forks. They outlast the repair, so it is done only on request.
-    pub fn export_old_forks(&mut self) {
+    pub(crate) fn export_old_forks(&mut self) {
         for ((offset, _), (node, end)) in &self.old_forks {
             let changes = self.changes.entry(*node).or_default();
             changes.exports.push(*offset..*end);

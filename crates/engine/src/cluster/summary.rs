@@ -170,7 +170,7 @@ impl Run {
     }
 
     /// Appends `next` if it continues this run. Offsets may be missing only before `compacted_to`.
-    pub fn try_append(&mut self, next: &Self, compacted_to: i64) -> bool {
+    pub(crate) fn try_append(&mut self, next: &Self, compacted_to: i64) -> bool {
         let kind = |run: &Self| (run.epoch, run.is_filler, run.is_suspect);
         let continues = !next.follows_damage
             && kind(self) == kind(next)
@@ -190,7 +190,7 @@ impl Run {
         self.offset < other.end && other.offset < self.end
     }
 
-    pub fn has_same_bytes(&self, other: &Self) -> bool {
+    pub(crate) fn has_same_bytes(&self, other: &Self) -> bool {
         let content = |run: &Self| (run.hash, run.unprotected_hash, run.bytes);
         content(self) == content(other)
     }
@@ -271,7 +271,7 @@ impl NodeSummary {
     }
 
     /// Returns true if a file that begins with `head` is meant to be a summary.
-    pub fn is_start_of_file(head: &[u8]) -> bool {
+    pub(crate) fn is_start_of_file(head: &[u8]) -> bool {
         after_banner(&decode_text_file(head)).is_some_and(|json| json.contains(FORMAT))
     }
 

@@ -68,12 +68,12 @@ impl SharedLog {
     }
 
     /// Returns true if a repair of all nodes must deal with damage in one of the copies.
-    pub fn has_damaged_replica(&self) -> bool {
+    pub(crate) fn has_damaged_replica(&self) -> bool {
         self.is_replicated() && self.copies.iter().any(|copy| copy.log.is_damaged())
     }
 
     /// Returns the offset from which other copies have the first files that `copy` has lost.
-    pub fn lost_start_of(&self, copy: &Replica) -> Option<i64> {
+    pub(crate) fn lost_start_of(&self, copy: &Replica) -> Option<i64> {
         let with_files = self.copies.iter().filter_map(|other| other.log.first_file);
         let start = copy.log.info.lost_from?.max(with_files.min()?);
         (self.is_replicated() && start < copy.log.start()).then_some(start)
@@ -94,7 +94,7 @@ impl SharedLog {
     }
 
     /// Returns the cut at or before `offset`. Runs with the same one can be compared.
-    pub fn cell_of(&self, offset: i64) -> i64 {
+    pub(crate) fn cell_of(&self, offset: i64) -> i64 {
         self.cuts
             .range(..=offset)
             .next_back()
@@ -211,7 +211,7 @@ impl Survey {
     }
 
     /// Returns true if each log ends at the same offset on both nodes.
-    pub fn have_same_ends(&self, nodes: [usize; 2]) -> bool {
+    pub(crate) fn have_same_ends(&self, nodes: [usize; 2]) -> bool {
         self.logs.iter().all(|log| {
             let copy_of = |node| log.copies.iter().find(|copy| copy.node == node);
             let [first, second] = nodes.map(|node| copy_of(node).map(|copy| copy.log.end()));
@@ -220,7 +220,7 @@ impl Survey {
     }
 
     /// Yields the logs of which `node` has a copy, apart from the metadata.
-    pub fn logs_of(&self, node: usize) -> impl Iterator<Item = &SharedLog> {
+    pub(crate) fn logs_of(&self, node: usize) -> impl Iterator<Item = &SharedLog> {
         self.logs.iter().filter(move |log| {
             let mut copies = log.copies.iter();
             copies.any(|copy| copy.node == node && !copy.log.info.is_metadata)

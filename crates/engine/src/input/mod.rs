@@ -23,14 +23,15 @@ mod server_log;
 mod settings_file;
 
 pub use directories::{DirectoryIdentity, DirectoryRelation};
-pub use explain::{ExplainedInput, LogReader};
+pub use explain::ExplainedInput;
+pub(crate) use explain::LogReader;
 pub(crate) use failed_reads::add_failed_read_findings;
 pub use failed_reads::failed_read_findings;
 pub(crate) use host::misplacement;
 pub use installation::{JAR_FOLDERS, installed_version, read_conf_with_broker};
 pub(crate) use nodes::{NamedFile, files_named_as_summaries};
 pub use scanners::deserialize_scanner;
-pub use settings_file::NEARBY_SETTINGS;
+pub(crate) use settings_file::NEARBY_SETTINGS;
 pub use storescope_kafka::open::installation::version_in_confluent_platform;
 pub use storescope_kafka::options::file::PROVIDED as UNKNOWN_VALUE;
 
@@ -705,7 +706,7 @@ pub fn open(input: Store) -> OpenedStore {
 
 /// Returns true if both sets of options select the same files and apply the same edits. An opened
 /// store can then be reused.
-pub fn options_open_same_store(options: &RecoveryOptions, other: &RecoveryOptions) -> bool {
+pub(crate) fn options_open_same_store(options: &RecoveryOptions, other: &RecoveryOptions) -> bool {
     options_select_same_files(options, other)
         && options.user == other.user
         && options.disk_usage == other.disk_usage

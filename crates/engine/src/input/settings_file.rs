@@ -15,7 +15,7 @@ use storescope_model::{Fact, Finding, Severity, ids};
 
 /// The settings files and jars that are looked for outside the input. The subfolders are those of
 /// the brokers' distributions.
-pub const NEARBY_SETTINGS: NearbyFiles = NearbyFiles {
+pub(crate) const NEARBY_SETTINGS: NearbyFiles = NearbyFiles {
     subfolders: &[
         "conf",
         "config",

@@ -65,7 +65,10 @@ pub fn recover(
 
 /// Returns the options with every `Edit::Set` in `edits` applied. These edits change broker
 /// settings, which are not in the store's files.
-pub fn options_with_setting_edits(options: &RecoveryOptions, edits: &[Edit]) -> RecoveryOptions {
+pub(crate) fn options_with_setting_edits(
+    options: &RecoveryOptions,
+    edits: &[Edit],
+) -> RecoveryOptions {
     let mut options = options.clone();
     for edit in edits {
         if let Edit::Set { setting, value } = edit {
@@ -112,7 +115,7 @@ pub(crate) struct OtherVersions {
 }
 
 impl OtherVersions {
-    pub fn without_startups(candidates: &[AlternativeReleases]) -> Self {
+    pub(crate) fn without_startups(candidates: &[AlternativeReleases]) -> Self {
         Self {
             candidates: candidates.to_vec(),
             ..Self::default()

@@ -4,8 +4,9 @@
 pub mod message_search;
 mod salvage;
 
+pub use salvage::copy_layout;
+pub(crate) use salvage::export_intact_messages;
 pub(crate) use salvage::salvager_for;
-pub use salvage::{copy_layout, export_intact_messages};
 
 use crate::input::{BrokerList, SUPPORTED, failed_reads, missing, model_for};
 use storescope_bytes::store::{ReadError, Store, StorePath};
@@ -91,7 +92,7 @@ fn is_verdict_without_store(store: &Store, outcome: &Outcome) -> bool {
 
 /// Returns a preview to show while the log of a large store is scanned. Returns `None` for a small
 /// store, or if no step is known yet.
-pub fn preview_startup(store: &Store, options: &RecoveryOptions) -> Option<StartupPreview> {
+pub(crate) fn preview_startup(store: &Store, options: &RecoveryOptions) -> Option<StartupPreview> {
     let is_large = store.bytes() >= MIN_PREVIEW_BYTES
         && Evidence::from_capsule_if_options_match(store, options).is_none();
     let preview = is_large.then(|| {
@@ -265,7 +266,7 @@ pub fn consumer_offsets(
 }
 
 /// Parses the consumer offset file of any supported broker. Returns `None` if `text` is not one.
-pub fn parse_consumer_offsets(file: &StorePath, text: &str) -> Option<ConsumerOffsets> {
+pub(crate) fn parse_consumer_offsets(file: &StorePath, text: &str) -> Option<ConsumerOffsets> {
     SUPPORTED.0.iter().find_map(|broker| {
         let positions = broker.parse_consumer_offset_file(file, text)?;
         Some(ConsumerOffsets {
@@ -294,7 +295,7 @@ pub fn check(
 }
 
 /// Like [`check`], for a startup that has already been simulated. It does not count losses.
-pub fn check_store_with_outcome(
+pub(crate) fn check_store_with_outcome(
     store: &Store,
     options: &RecoveryOptions,
     outcome: &Outcome,

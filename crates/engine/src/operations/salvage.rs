@@ -11,7 +11,7 @@ use storescope_model::result::plan::Plan;
 
 /// Passes each selected intact message to `line` as one JSON object, in log order. `started` is the
 /// simulated startup on `store`.
-pub fn export_intact_messages(
+pub(crate) fn export_intact_messages(
     store: &Store,
     started: &RecoveryResult,
     options: &RecoveryOptions,

@@ -133,7 +133,7 @@ pub(crate) fn visit_losses(
 
 /// Counts the losses as `assess` does, and writes the counts into the outcome. A
 /// file that cannot be read adds a finding.
-pub fn record_losses(
+pub(crate) fn record_losses(
     original: &Store,
     started: &mut RecoveryResult,
     options: &RecoveryOptions,

@@ -96,7 +96,11 @@ fn broker_log_claim(findings: &[Finding]) -> Claim {
 
 impl Assessed<'_> {
     /// Returns the claims about the version, the features in use, the log and the other nodes.
-    pub fn shared_claims(&self, basis: &Basis, progress: &mut dyn FnMut(Progress)) -> Vec<Claim> {
+    pub(crate) fn shared_claims(
+        &self,
+        basis: &Basis,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Vec<Claim> {
         let outcome = &self.recovery.outcome;
         let is_simulated = outcome.limits().next().is_none();
         let is_version_known = !basis.version.is_decisive;

@@ -33,14 +33,14 @@ impl<'r> Combinations<'r> {
     }
 
     /// Precedes each combination that has the repair `id` by one with `variant` in its place.
-    pub fn prefer(&mut self, variant: &'r Repair, id: &str) {
+    pub(crate) fn prefer(&mut self, variant: &'r Repair, id: &str) {
         let index = self.repairs.iter().position(|repair| repair.id == id);
         self.variant = index.map(|index| (index, variant));
     }
 
     /// Drops the combinations that only add one of the repairs `ids` to the last one. Larger ones
     /// stay, because a repair can have an effect in other company.
-    pub fn skip_additions(&mut self, ids: &[&str]) {
+    pub(crate) fn skip_additions(&mut self, ids: &[&str]) {
         for (index, repair) in self.repairs.iter().enumerate() {
             if ids.contains(&repair.id.as_str()) {
                 self.pending.retain(|combination| {

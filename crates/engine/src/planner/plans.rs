@@ -134,7 +134,7 @@ pub(super) struct SearchSummary {
 impl PlanSearch<'_> {
     /// Returns the plans, best first. `visit` receives the losses of `recovery`, the startup on the
     /// unrepaired store. The finding says why there is no repair, if one would destroy intact data.
-    pub fn find_best_plans(
+    pub(crate) fn find_best_plans(
         &mut self,
         recovery: &RecoveryResult,
         visit: &mut dyn FnMut(Loss),

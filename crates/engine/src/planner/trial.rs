@@ -72,7 +72,7 @@ pub(super) struct SimulatedPlan {
 impl SimulatedPlan {
     /// Returns true if no other plan can be better, given that `unavoidable` messages are lost
     /// under every plan.
-    pub fn is_optimal(&self, unavoidable: u64) -> bool {
+    pub(crate) fn is_optimal(&self, unavoidable: u64) -> bool {
         has_no_avoidable_harm(&self.plan, unavoidable) && self.unlisted_damage.is_empty()
     }
 }
@@ -92,7 +92,7 @@ pub(super) struct CrashAfterStartupCost {
 
 impl CrashAfterStartupCost {
     /// Records the cost in a plan with repairs.
-    pub fn charge_to(&self, plan: &mut Plan) {
+    pub(crate) fn charge_to(&self, plan: &mut Plan) {
         plan.expect.lost_by_crash = self.lost_messages;
         if matches!(self.end, Some(EndKind::Refused | EndKind::Hangs))
             && plan.lacks.as_deref() != Some(BESIDE)
@@ -115,7 +115,7 @@ struct StartupCost {
 
 impl PlanSimulator<'_> {
     /// Returns the store with the repairs applied, and the options with their settings.
-    pub fn apply_repairs(
+    pub(crate) fn apply_repairs(
         &self,
         remedies: &[Repair],
     ) -> Result<(Store, RecoveryOptions), ReadError> {
@@ -162,7 +162,7 @@ impl PlanSimulator<'_> {
 
     /// Returns true if the log is not read in full, and a startup would scan more of it after
     /// `repairs` than after `others`. This scans nothing.
-    pub fn scans_more_of_large_log(
+    pub(crate) fn scans_more_of_large_log(
         &self,
         repairs: &[Repair],
         others: &[Repair],
@@ -179,7 +179,7 @@ impl PlanSimulator<'_> {
     }
 
     /// Starts the broker on a copy with these repairs.
-    pub fn simulate_repairs(
+    pub(crate) fn simulate_repairs(
         &mut self,
         remedies: &[Repair],
         visit: &mut dyn FnMut(Loss),
@@ -192,7 +192,7 @@ impl PlanSimulator<'_> {
 
     /// Builds the plan, with its losses and side effects, from a startup that was simulated on the
     /// repaired store `edited`. `visit` receives each loss.
-    pub fn evaluate_startup(
+    pub(crate) fn evaluate_startup(
         &mut self,
         edited: &Store,
         recovery: &RecoveryResult,
@@ -428,7 +428,7 @@ impl PlanSimulator<'_> {
     /// Simulates a crash directly after `recovery`, the startup under `plan`, and returns what the
     /// second recovery truncates and loses. The cost is zero if the broker does not serve clients
     /// under `plan`, or must first fetch its metadata.
-    pub fn simulate_second_crash(
+    pub(crate) fn simulate_second_crash(
         &mut self,
         plan: &Plan,
         recovery: &RecoveryResult,

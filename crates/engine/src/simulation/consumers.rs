@@ -65,7 +65,7 @@ impl<'q> Queues<'q> {
     }
 
     /// Lets `billing` read from `offset`, and `warehouse` from the beginning.
-    pub fn deliver_both(&self, offset: i64) -> Result<Vec<Delivery>, ReadError> {
+    pub(crate) fn deliver_both(&self, offset: i64) -> Result<Vec<Delivery>, ReadError> {
         Ok(vec![
             self.deliver(Stream::Pay, offset)?,
             self.deliver(Stream::Ship, 0)?,

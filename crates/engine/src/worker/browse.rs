@@ -15,7 +15,7 @@ use storescope_view::protocol::{Answer, Question, SearchProgress};
 /// The state of the browsing queries. It keeps the current message search, so that the next query
 /// can resume it.
 #[derive(Default)]
-pub struct BrowseState {
+pub(crate) struct BrowseState {
     recovered_log: RecoveredLogState,
     options: RecoveryOptions,
     search: Option<MessageSearch>,

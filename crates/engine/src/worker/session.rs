@@ -39,7 +39,7 @@ use storescope_view::report::{self, Figure, ReportOptions};
 use storescope_view::{summary, text};
 
 /// The open store, with its recovery and the results that are cached for it.
-pub struct StoreSession {
+pub(crate) struct StoreSession {
     /// The store before any edit.
     pub input: Store,
     /// The analysis of the store after the user's edits and simulated crashes.
@@ -91,7 +91,7 @@ impl StoreSession {
 
     /// Returns `options` with the input's settings. `now_ms` is the startup time if neither
     /// gives one. A capsule keeps the time at which it was analysed.
-    pub fn with_default_time(
+    pub(crate) fn with_default_time(
         &mut self,
         options: &RecoveryOptions,
         now_ms: Option<i64>,
@@ -113,7 +113,7 @@ impl StoreSession {
     }
 
     /// Stores the result of this worker's recovery, with the files after each stage.
-    pub fn set_own_recovery(&mut self, recovery: &RecoveryResult, outcome: Outcome) {
+    pub(crate) fn set_own_recovery(&mut self, recovery: &RecoveryResult, outcome: Outcome) {
         for stage in &recovery.stages {
             let snapshot = Some(stage.after.to_store());
             match stage.name {
@@ -130,7 +130,11 @@ impl StoreSession {
 
     /// Stores the result of a recovery that another worker ran, so that this worker can answer
     /// questions about it.
-    pub fn set_outcome_from_other_worker(&mut self, outcome: Outcome, options: &RecoveryOptions) {
+    pub(crate) fn set_outcome_from_other_worker(
+        &mut self,
+        outcome: Outcome,
+        options: &RecoveryOptions,
+    ) {
         let options = &self.with_default_time(options, outcome.options.at);
         // With unchanged options, `outcome` only adds detail to the current result, so the cached
         // search and recovery stay valid.
@@ -170,7 +174,7 @@ impl StoreSession {
 
     /// Leaves out the old files of a large log until a question needs them, and returns true if
     /// there are any. An edited store gets no plans, which would have those files read.
-    pub fn begin_quickly(&mut self, progress: &mut dyn FnMut(Progress)) -> bool {
+    pub(crate) fn begin_quickly(&mut self, progress: &mut dyn FnMut(Progress)) -> bool {
         let is_quick =
             self.analysis.options().has_no_store_edits() && self.analysis.can_skip_files(progress);
         self.analysis = self.analysis.with_quick(is_quick);
@@ -186,7 +190,7 @@ impl StoreSession {
     }
 
     /// Counts the lost messages in the files that the analysis includes so far.
-    pub fn count_losses_in_scope(
+    pub(crate) fn count_losses_in_scope(
         &mut self,
         progress: &mut dyn FnMut(Progress),
     ) -> (Option<LossCount>, String) {

@@ -148,7 +148,7 @@ impl Aliases {
 
     /// Returns the name that replaces a consumer group in a redacted report, such as `group-1`. The
     /// broker's own groups keep the prefix by which views recognise them.
-    pub fn group_alias(&mut self, name: &str) -> String {
+    pub(crate) fn group_alias(&mut self, name: &str) -> String {
         self.get_or_assign(name, |aliases| {
             aliases.groups = aliases.groups.saturating_add(1);
             let prefix = reserved_names::built_in_group_prefix(name);
@@ -158,7 +158,7 @@ impl Aliases {
 
     /// Returns the placeholder, such as `name-1`, that a redacted report uses for any name other
     /// than a topic or a group.
-    pub fn name_alias(&mut self, name: &str) -> String {
+    pub(crate) fn name_alias(&mut self, name: &str) -> String {
         self.get_or_assign(name, |aliases| {
             aliases.others = aliases.others.saturating_add(1);
             format!("name-{}", aliases.others)

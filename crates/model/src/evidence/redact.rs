@@ -100,7 +100,10 @@ pub(super) mod by {
         *name = name.as_ref().map(|name| aliases.name_alias(name));
     }
 
-    pub fn path_unless_empty(path: &mut storescope_bytes::store::StorePath, aliases: &mut Aliases) {
+    pub(crate) fn path_unless_empty(
+        path: &mut storescope_bytes::store::StorePath,
+        aliases: &mut Aliases,
+    ) {
         if !path.as_str().is_empty() {
             path.apply(aliases);
         }
@@ -114,14 +117,14 @@ pub(super) mod by {
     }
 
     /// The keys are topics, or the folders of partitions.
-    pub fn topic_keys(map: &mut BTreeMap<String, impl Redact>, aliases: &mut Aliases) {
+    pub(crate) fn topic_keys(map: &mut BTreeMap<String, impl Redact>, aliases: &mut Aliases) {
         for (topic, mut value) in std::mem::take(map) {
             value.apply(aliases);
             map.insert(aliases.topic_alias(&topic), value);
         }
     }
 
-    pub fn topic_counts(counts: &mut BTreeMap<String, u64>, aliases: &mut Aliases) {
+    pub(crate) fn topic_counts(counts: &mut BTreeMap<String, u64>, aliases: &mut Aliases) {
         *counts = BTreeMap::from_iter(counts.iter().map(|(it, n)| (aliases.topic_alias(it), *n)));
     }
 
@@ -133,7 +136,7 @@ pub(super) mod by {
         map.values_mut().for_each(|value| value.apply(aliases));
     }
 
-    pub fn pair_values(pairs: &mut [(impl Plain, impl Redact)], aliases: &mut Aliases) {
+    pub(crate) fn pair_values(pairs: &mut [(impl Plain, impl Redact)], aliases: &mut Aliases) {
         pairs.iter_mut().for_each(|(_, value)| value.apply(aliases));
     }
 }

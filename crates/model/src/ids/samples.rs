@@ -3,18 +3,18 @@
 use super::rule_ids;
 
 pub(crate) const CLEAN_STOP: &str = "clean-stop";
-pub const FLIPPED_BYTE: &str = "flipped-byte";
-pub const HOLE_IN_THE_MIDDLE: &str = "hole-in-the-middle";
+pub(crate) const FLIPPED_BYTE: &str = "flipped-byte";
+pub(crate) const HOLE_IN_THE_MIDDLE: &str = "hole-in-the-middle";
 pub const INDEX_LOST: &str = "index-lost";
-pub const KAFKA_CLEAN_DAMAGED: &str = "kafka-clean-damaged";
-pub const KAFKA_INDEX_LOST: &str = "kafka-index-lost";
-pub const KAFKA_PARTITIONS: &str = "kafka-partitions";
-pub const KAFKA_TORN_TAIL: &str = "kafka-torn-tail";
+pub(crate) const KAFKA_CLEAN_DAMAGED: &str = "kafka-clean-damaged";
+pub(crate) const KAFKA_INDEX_LOST: &str = "kafka-index-lost";
+pub(crate) const KAFKA_PARTITIONS: &str = "kafka-partitions";
+pub(crate) const KAFKA_TORN_TAIL: &str = "kafka-torn-tail";
 pub const QUEUES_AHEAD: &str = "queues-ahead";
-pub const QUEUES_BEHIND: &str = "queues-behind";
-pub const REFUSED: &str = "refused";
+pub(crate) const QUEUES_BEHIND: &str = "queues-behind";
+pub(crate) const REFUSED: &str = "refused";
 pub(crate) const START_THAT_HANGS: &str = "start-that-hangs";
-pub const TORN_TAIL: &str = "torn-tail";
+pub(crate) const TORN_TAIL: &str = "torn-tail";
 
 /// Each sample store's name, with the rule ID of the recovery step that the sample's explanation
 /// (its story) points to. The page offers the samples in this order.

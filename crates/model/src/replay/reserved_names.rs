@@ -127,14 +127,14 @@ const EXTENSIONS: [&str; 10] = [
 
 /// Who chose a path component: the broker, the user as a topic name, or the user in some other way.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum NameOrigin {
+pub(crate) enum NameOrigin {
     Brokers,
     Topics,
     Somebodys,
 }
 
 /// Yields each component of a path with its classification.
-pub fn classify_path_components(path: &str) -> impl Iterator<Item = (&str, NameOrigin)> {
+pub(crate) fn classify_path_components(path: &str) -> impl Iterator<Item = (&str, NameOrigin)> {
     let mut parent = "";
     let mut grandparent = "";
     path.split('/').map(move |part| {

@@ -82,7 +82,7 @@ impl From<&'static Rule> for RuleCitation {
 }
 
 /// Returns true if a release is within the release lines `since` and `until`, inclusive.
-pub fn is_between(release: VersionNumber, since: &str, until: Option<&str>) -> bool {
+pub(crate) fn is_between(release: VersionNumber, since: &str, until: Option<&str>) -> bool {
     first_version_in_line(since) <= release
         && release <= until.map_or(VersionNumber::MAX, last_version_in_line)
 }

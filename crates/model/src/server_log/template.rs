@@ -4,7 +4,7 @@ use crate::replay::fact::{Fact, Facts};
 
 /// What may differ between an expected line and an actual one.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum LineMatchTolerance {
+pub(crate) enum LineMatchTolerance {
     /// Only the store's directory and machine-dependent numbers may differ.
     Exact,
     /// Standalone numbers, such as offsets, lengths and counts, may differ too.
@@ -40,7 +40,7 @@ fn match_words<'w>(
 }
 
 /// Returns true if an actual message matches the expected one within the given tolerance.
-pub fn line_matches(expected: &str, actual: &str, tolerance: LineMatchTolerance) -> bool {
+pub(crate) fn line_matches(expected: &str, actual: &str, tolerance: LineMatchTolerance) -> bool {
     match_words(expected, actual, |expected, actual| {
         word_matches(expected, actual, tolerance, NumberRole::Value)
     })
@@ -109,7 +109,7 @@ fn strip_number(text: &str) -> Option<&str> {
 
 /// Returns the values of a template's `{name}` placeholders in a log message, or `None` if the
 /// message does not match the template.
-pub fn extract_values(template: &str, message: &str) -> Option<Facts> {
+pub(crate) fn extract_values(template: &str, message: &str) -> Option<Facts> {
     let mut values = Facts::new();
     let is_match = match_words(template, message, |expected, actual| {
         let Some(placeholder) = Placeholder::parse(expected) else {
@@ -163,7 +163,7 @@ impl<'t> Placeholder<'t> {
 
 /// Returns a key that all lines with the same template share, so that a line need not be compared
 /// with every template.
-pub fn template_key(text: &str) -> String {
+pub(crate) fn template_key(text: &str) -> String {
     let mut words = text.split_whitespace().take(2);
     let letters = |word: &str| {
         if word.contains(['/', '$']) {

@@ -132,7 +132,7 @@ impl VersionSource {
     }
 
     /// Reverses [`Self::as_str`]. An unknown name counts as an assumption.
-    pub fn from_name(name: &str) -> Self {
+    pub(crate) fn from_name(name: &str) -> Self {
         let known = [Self::Given, Self::Inferred]
             .into_iter()
             .find(|source| source.as_str() == name);

@@ -130,7 +130,7 @@ fn printable_char_or_dot(byte: u8) -> char {
 }
 
 /// Returns the index of the field that contains a file offset. `fields` must be in file order.
-pub fn field_at(fields: &[FieldRow], offset: u64) -> Option<usize> {
+pub(crate) fn field_at(fields: &[FieldRow], offset: u64) -> Option<usize> {
     let after = fields.partition_point(|row| row.start <= offset);
     // Skip empty fields, such as an empty body.
     let found = fields.get(..after)?.iter().rposition(|row| row.len > 0)?;

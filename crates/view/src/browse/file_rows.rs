@@ -206,7 +206,7 @@ pub fn lane_kind(outcome: &Outcome, path: &StorePath) -> Option<LaneKind> {
 
 /// Returns [`LaneKind::Index`] if `role`, a file's type, names one of Kafka's index files.
 /// `Outcome::map` does not list those files, so their kind cannot be looked up there.
-pub fn lane_of_role(role: &str) -> Option<LaneKind> {
+pub(crate) fn lane_of_role(role: &str) -> Option<LaneKind> {
     matches!(
         role,
         file_roles::INDEX | file_roles::TIME_INDEX | file_roles::TXN_INDEX

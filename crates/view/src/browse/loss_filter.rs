@@ -7,7 +7,7 @@ use storescope_model::contents::loss_table::LossFilter;
 use storescope_model::result::losses::{LossCount, LossFate};
 
 /// The field names that the filter accepts, in the order in which the help lists them.
-pub const LOSS_FIELDS: FilterFields = &[
+pub(crate) const LOSS_FIELDS: FilterFields = &[
     "topic", "queue", "offset", "key", "id", "uniq", "tag", "time", "fate", "is",
 ];
 

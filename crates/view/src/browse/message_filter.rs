@@ -23,12 +23,12 @@ pub struct ParsedMessageFilter {
 pub type FilterFields = &'static [&'static str];
 
 /// The filter fields for RocketMQ messages.
-pub const MESSAGE_FIELDS: FilterFields = &[
+pub(crate) const MESSAGE_FIELDS: FilterFields = &[
     "topic", "queue", "offset", "physical", "at", "key", "id", "uniq", "tag", "time", "prop", "is",
 ];
 
 /// The filter fields for Kafka records.
-pub const RECORD_FIELDS: FilterFields = &[
+pub(crate) const RECORD_FIELDS: FilterFields = &[
     "topic",
     "partition",
     "offset",

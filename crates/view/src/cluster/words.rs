@@ -31,7 +31,7 @@ pub struct ClusterWords<'w> {
 }
 
 /// Returns the invocation that names the nodes as the comparison does.
-pub fn invocation_for(comparison: &ReplicaComparison) -> Invocation {
+pub(crate) fn invocation_for(comparison: &ReplicaComparison) -> Invocation {
     Invocation {
         paths: comparison
             .nodes

@@ -15,10 +15,10 @@
 //! | [`store_state`] | On disk, after a startup, and after the repair. |
 
 pub mod broker_terms;
-pub mod element;
+pub(crate) mod element;
 pub mod glossary;
 pub(crate) mod name_list;
 pub mod scale;
 pub mod scroll;
 pub mod steps;
-pub mod store_state;
+pub(crate) mod store_state;

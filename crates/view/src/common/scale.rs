@@ -200,7 +200,7 @@ fn round_to_int(number: f64) -> i64 {
     clippy::as_conversions,
     reason = "a pixel position does not need the full precision of an offset"
 )]
-pub fn to_float(number: i64) -> f64 {
+pub(crate) fn to_float(number: i64) -> f64 {
     number as f64
 }
 
@@ -209,7 +209,7 @@ pub fn to_float(number: i64) -> f64 {
     clippy::as_conversions,
     reason = "the cast saturates, and an offset computed from a pixel is approximate anyway"
 )]
-pub fn to_int(number: f64) -> i64 {
+pub(crate) fn to_int(number: f64) -> i64 {
     number as i64
 }
 
@@ -256,7 +256,7 @@ const MIN_FILE_TICKS: usize = 3;
 
 /// Returns an interval of 1, 2 or 5 times a power of ten that divides `length` into about `steps`
 /// parts.
-pub fn round_step(length: i64, steps: f64) -> i64 {
+pub(crate) fn round_step(length: i64, steps: f64) -> i64 {
     let least = to_float(length) / steps.max(1.0);
     let mut power: i64 = 1;
     loop {

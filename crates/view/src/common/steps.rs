@@ -47,7 +47,7 @@ impl StepRow {
 }
 
 /// Returns the index of the row that represents a step.
-pub fn row_index_of(rows: &[StepRow], step: u32) -> Option<usize> {
+pub(crate) fn row_index_of(rows: &[StepRow], step: u32) -> Option<usize> {
     let begun = rows.partition_point(|row| {
         let (StepRow::Step { number: first } | StepRow::Group { first, .. }) = row;
         *first <= step

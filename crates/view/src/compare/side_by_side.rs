@@ -29,7 +29,7 @@ pub struct ComparedValue {
 }
 
 /// Formats one compared value.
-pub fn compared_value(field: &ComparedVerdictField, language: Language) -> ComparedValue {
+pub(crate) fn compared_value(field: &ComparedVerdictField, language: Language) -> ComparedValue {
     match field {
         ComparedVerdictField::End { left, right, .. } => ComparedValue {
             label: language.text(keys::DIFFERS_END).to_owned(),
@@ -159,7 +159,7 @@ fn amount_text(amount: Amount, language: Language) -> String {
 /// Describes how other broker releases that could have written the store would recover it. One
 /// sentence lists the releases with the same verdict, and each group of releases with a different
 /// verdict gets its own sentence.
-pub fn describe_other_releases(outcome: &Outcome, language: Language) -> Vec<Sentence> {
+pub(crate) fn describe_other_releases(outcome: &Outcome, language: Language) -> Vec<Sentence> {
     let (same, other): (Vec<_>, Vec<_>) = outcome
         .candidates
         .iter()

@@ -81,7 +81,7 @@ impl LocalizedText {
 
 /// A lesson's `answer` is a JSON pointer. With this prefix, it points into the consumer offsets
 /// report instead of the recovery result.
-pub const CONSUMER_OFFSETS_PREFIX: &str = "/positions";
+pub(crate) const CONSUMER_OFFSETS_PREFIX: &str = "/positions";
 
 impl Lesson {
     /// Parses a lesson file. The error says what is wrong and in which line.

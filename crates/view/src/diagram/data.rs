@@ -56,7 +56,11 @@ impl TopicOrPartition {
     }
 
     /// Adds up a count over the topic's queues in the given state of the store.
-    pub fn sum_over_queues(&self, state: &StoreStateAtStep, count: fn(&LaneState) -> i64) -> i64 {
+    pub(crate) fn sum_over_queues(
+        &self,
+        state: &StoreStateAtStep,
+        count: fn(&LaneState) -> i64,
+    ) -> i64 {
         let queues = self.lanes.iter().filter_map(|lane| state.lanes.get(*lane));
         queues.map(count).fold(0, i64::saturating_add)
     }
@@ -308,7 +312,7 @@ impl DiagramData {
 
     /// Returns the range of log offsets that recovery verifies, truncates or loses. Zooming in
     /// starts from this range. Returns `None` if no part of the axis is compressed.
-    pub fn range_affected_by_recovery(&self) -> Option<(i64, i64)> {
+    pub(crate) fn range_affected_by_recovery(&self) -> Option<(i64, i64)> {
         self.axis.active.filter(|_| !self.axis.breaks.is_empty())
     }
 }

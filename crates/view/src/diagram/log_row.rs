@@ -230,7 +230,7 @@ impl RowGeometry {
     }
 
     /// Returns a row with the same horizontal scale at another vertical position.
-    pub fn with_vertical_position(self, y: f64, height: f64) -> Self {
+    pub(crate) fn with_vertical_position(self, y: f64, height: f64) -> Self {
         Self {
             band: VerticalExtent { y, height },
             ..self
@@ -239,7 +239,7 @@ impl RowGeometry {
 
     /// Returns the x coordinate and width of a span. A loss outside the scale is drawn at the
     /// nearest end, so that every loss is visible.
-    pub fn x_and_width(&self, span: &PaintedRange) -> (f64, f64) {
+    pub(crate) fn x_and_width(&self, span: &PaintedRange) -> (f64, f64) {
         let least = match span.paint {
             Paint::Loss(_) | Paint::Filler | Paint::Rebuilt => MIN_LOSS_WIDTH,
             _ => 0.0,
@@ -249,7 +249,7 @@ impl RowGeometry {
     }
 
     /// Draws one range of offsets as a filled rectangle in this row.
-    pub fn draw_bar(&self, span: &PaintedRange) -> Element {
+    pub(crate) fn draw_bar(&self, span: &PaintedRange) -> Element {
         span.paint.draw_bar(self.x_and_width(span), self.band)
     }
 }

@@ -228,7 +228,7 @@ pub enum DiagramClickAction {
 
 impl DiagramClickAction {
     /// A problem is opened as `#NUMBER`, which is not the name of any topic.
-    pub fn open_problem(number: usize) -> Self {
+    pub(crate) fn open_problem(number: usize) -> Self {
         Self::Open(format!("#{number}"))
     }
 

@@ -69,12 +69,12 @@ impl<'p> PartitionLog<'p> {
         (input.outcome.broker.has_partitions()).then(|| Self::new(input, member))
     }
 
-    pub fn log_start_offset(&self) -> Option<i64> {
+    pub(crate) fn log_start_offset(&self) -> Option<i64> {
         let start = self.fate?.log_start;
         start.after.or(start.before)
     }
 
-    pub fn log_end_offset(&self) -> Option<i64> {
+    pub(crate) fn log_end_offset(&self) -> Option<i64> {
         let end = self.fate?.log_end;
         end.after.or(end.before)
     }
@@ -136,7 +136,7 @@ impl<'p> PartitionLog<'p> {
     }
 
     /// Returns what recovery has done to one segment, without the damage and the lost records.
-    pub fn segment_ranges(
+    pub(crate) fn segment_ranges(
         &self,
         segment: &Segment<'_>,
         state: &StoreStateAtStep,
@@ -184,7 +184,11 @@ impl<'p> PartitionLog<'p> {
     }
 
     /// Returns the coloured ranges of the partition in offset order.
-    pub fn painted_ranges(&self, state: &StoreStateAtStep, is_final: bool) -> Vec<PaintedRange> {
+    pub(crate) fn painted_ranges(
+        &self,
+        state: &StoreStateAtStep,
+        is_final: bool,
+    ) -> Vec<PaintedRange> {
         let mut ranges = self.scanned_ranges(state);
         let losses = self.losses.filter(|_| is_final);
         for (class, lost) in losses.iter().flat_map(|losses| &losses.classes) {
@@ -244,7 +248,7 @@ impl<'p> PartitionLog<'p> {
 
     /// Returns the offsets from the first segment that recovery scans or that loses a record, if
     /// the segments before it would leave them too little width.
-    pub fn range_affected_by_recovery(&self) -> Option<(i64, i64)> {
+    pub(crate) fn range_affected_by_recovery(&self) -> Option<(i64, i64)> {
         let ranges = self.painted_ranges(self.input.last, true);
         let first = ranges
             .iter()

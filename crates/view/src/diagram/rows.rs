@@ -67,7 +67,7 @@ impl<'d> DiagramRow<'d> {
     /// others form one group, and the internal ones another. An expanded group's row comes before
     /// the rows of its first [`MAX_EXPANDED_ROWS`] members.
     /// `filtered` replaces the rows of `data`.
-    pub fn rows_of(
+    pub(crate) fn rows_of(
         data: &'d DiagramData,
         filtered: Option<&'d [TopicOrPartition]>,
         expanded: ExpandedRowGroups,
@@ -124,7 +124,7 @@ impl<'d> DiagramRow<'d> {
     }
 
     /// Returns the row's topic or partition, or `None` if the row is a collapsed group.
-    pub fn single_member(&self) -> Option<&'d TopicOrPartition> {
+    pub(crate) fn single_member(&self) -> Option<&'d TopicOrPartition> {
         match self.group {
             Some(_) => None,
             None => self.members.first(),
@@ -156,7 +156,7 @@ impl<'d> DiagramRow<'d> {
 
     /// Draws the row's label in a column that is `column_width` pixels wide. A group's label is a
     /// button that expands or collapses it.
-    pub fn draw_label(
+    pub(crate) fn draw_label(
         &self,
         input: &DiagramInput<'_>,
         expanded: ExpandedRowGroups,
@@ -175,7 +175,7 @@ impl<'d> DiagramRow<'d> {
     }
 
     /// Draws the number of lost user messages, ending at `x`.
-    pub fn lost_count_label(
+    pub(crate) fn lost_count_label(
         &self,
         pins: Pins<'_>,
         x: f64,
@@ -198,7 +198,7 @@ impl<'d> DiagramRow<'d> {
     }
 
     /// Like [`Self::draw_label`], but a topic or a partition can be opened, and a queue pinned.
-    pub fn draw_button(
+    pub(crate) fn draw_button(
         &self,
         input: &DiagramInput<'_>,
         expanded: ExpandedRowGroups,
@@ -262,7 +262,11 @@ impl<'d> DiagramRow<'d> {
     }
 
     /// Returns the lost messages of the row's topics. The Lost column has their number.
-    pub fn lost_ranges(&self, input: &DiagramInput<'_>, track: &RowGeometry) -> Vec<LabelledRange> {
+    pub(crate) fn lost_ranges(
+        &self,
+        input: &DiagramInput<'_>,
+        track: &RowGeometry,
+    ) -> Vec<LabelledRange> {
         let losses = self
             .members
             .iter()

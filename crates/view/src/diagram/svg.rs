@@ -121,7 +121,7 @@ fn letter_width(letter: char) -> f64 {
 
 /// Shortens a name to `width` pixels by leaving out its middle, so that both the topic and the
 /// queue number remain.
-pub fn shorten_to_width(name: &str, width: f64) -> String {
+pub(crate) fn shorten_to_width(name: &str, width: f64) -> String {
     const TAIL_LETTERS: usize = 4;
     if text_width(name) <= width {
         return name.to_owned();

@@ -84,7 +84,7 @@ impl<'d> Drawing<'d> {
         self.text(&format!("essay.control.{}", control.id()))
     }
 
-    pub fn version_name(&self, version: &'static str) -> Sentence {
+    pub(crate) fn version_name(&self, version: &'static str) -> Sentence {
         self.sentence(keys::ESSAY_VERSION, facts! { version = version })
     }
 

@@ -131,7 +131,7 @@ impl Drawing<'_> {
         self.choice_group(control).with_children(buttons)
     }
 
-    pub fn choice_group(&self, control: Control) -> Node {
+    pub(crate) fn choice_group(&self, control: Control) -> Node {
         element("div", "figure-choices")
             .with_attribute("role", "group")
             .with_attribute("data-control", control.id())

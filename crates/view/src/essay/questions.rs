@@ -62,7 +62,7 @@ impl Drawing<'_> {
     }
 
     /// Draws the questions of an exercise, the score, and the buttons that check and continue.
-    pub fn predictions(&self, score: Score) -> Node {
+    pub(crate) fn predictions(&self, score: Score) -> Node {
         let scene = self.scene;
         let predictions = Prediction::all(scene, self.figure);
         let can_check = self.simulated.is_of(scene)

@@ -83,7 +83,7 @@ impl QueueRowFilter {
     }
 
     /// Returns true if the queue with this name is pinned.
-    pub fn is_pinned(&self, name: &str) -> bool {
+    pub(crate) fn is_pinned(&self, name: &str) -> bool {
         self.pins.iter().any(|pin| pin == name)
     }
 

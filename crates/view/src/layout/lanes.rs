@@ -5,7 +5,7 @@ use storescope_model::replay::map::{LaneKind, LaneState, StoreStateAtStep};
 /// Returns the queues' indices in `last.lanes`: truncated queues first, then rebuilt, then lagging,
 /// and empty ones last. Ties are sorted by name. The order is based on the final state, so that
 /// rows do not move while the user steps through recovery.
-pub fn queues_by_impact(last: &StoreStateAtStep) -> Vec<usize> {
+pub(crate) fn queues_by_impact(last: &StoreStateAtStep) -> Vec<usize> {
     let mut queues: Vec<(usize, &LaneState)> = last
         .lanes
         .iter()
@@ -21,7 +21,7 @@ pub fn queues_by_impact(last: &StoreStateAtStep) -> Vec<usize> {
 }
 
 /// Returns a sort key that puts `Topic/2` before `Topic/10`.
-pub fn name_sort_key(name: &str) -> (&str, u64, &str) {
+pub(crate) fn name_sort_key(name: &str) -> (&str, u64, &str) {
     let (topic, queue) = name.rsplit_once('/').unwrap_or((name, ""));
     (topic, queue.parse().unwrap_or(u64::MAX), queue)
 }

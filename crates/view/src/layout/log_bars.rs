@@ -18,7 +18,7 @@ pub fn process_offset(now: &StoreStateAtStep) -> Option<i64> {
 
 /// A range of log offsets in one colour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct LogRegion {
+pub(crate) struct LogRegion {
     pub from: i64,
     pub to: i64,
     pub tone: Tone,
@@ -64,7 +64,7 @@ impl<'m> ScanCoverage<'m> {
 /// Splits a log file into coloured ranges. `truncated` holds the ranges of log offsets with
 /// truncated data. Everything else after the write position is drawn as unused. The write position
 /// of a deleted file is its start.
-pub fn file_regions(
+pub(crate) fn file_regions(
     file: &FileState,
     coverage: &ScanCoverage<'_>,
     truncated: &[(i64, i64)],
@@ -158,7 +158,7 @@ pub struct FileExtent {
 
 /// The log's files and truncated ranges, sorted by offset. They are the same at every step.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct LogLayout {
+pub(crate) struct LogLayout {
     pub files: Vec<FileExtent>,
     pub(crate) dropped: Vec<(i64, i64)>,
 }

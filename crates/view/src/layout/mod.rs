@@ -17,11 +17,11 @@
 
 pub mod animation;
 pub mod lane_filter;
-pub mod lanes;
+pub(crate) mod lanes;
 pub mod log_bars;
 pub mod map_table;
 pub mod replay;
 pub mod selection;
-pub mod step_changes;
+pub(crate) mod step_changes;
 pub mod story;
 pub mod timeline;

@@ -4,7 +4,7 @@ use storescope_model::replay::map::{LaneState, StoreStateAtStep};
 
 /// Returns the range of log offsets over which the end of queue or index `number` moved, or `None`
 /// if the step did not change it.
-pub fn changed_range(
+pub(crate) fn changed_range(
     before: &StoreStateAtStep,
     now: &StoreStateAtStep,
     number: usize,

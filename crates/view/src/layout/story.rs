@@ -44,7 +44,7 @@ impl Chapter {
     }
 
     /// Returns true if recovery stops here before the end of the data.
-    pub fn stops_early(&self) -> bool {
+    pub(crate) fn stops_early(&self) -> bool {
         self.subject == Subject::Stop && self.text != keys::CHAPTER_END_FOUND
     }
 

@@ -51,7 +51,7 @@ impl CourseRoute {
     }
 
     /// Returns the section whose figure fills the window, if one does.
-    pub fn projected_section(&self) -> Option<&'static Section> {
+    pub(crate) fn projected_section(&self) -> Option<&'static Section> {
         let own = self.section.filter(|it| self.sections().contains(it));
         own.or(self.sections().first())
             .filter(|_| self.is_projected)
@@ -67,7 +67,7 @@ impl CourseRoute {
     }
 
     /// Returns the route after the reader has operated a figure.
-    pub fn with_scene(mut self, scene: &Scene) -> Self {
+    pub(crate) fn with_scene(mut self, scene: &Scene) -> Self {
         self.section = Some(scene.section);
         let id = scene.section.id;
         match scene.state() {

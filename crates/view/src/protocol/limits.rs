@@ -6,10 +6,10 @@ use storescope_bytes::decode::{FieldTree, Value};
 use storescope_model::contents::rows::{MessageRow, RowContent};
 
 /// The maximum number of fields, properties or headers that are sent for one record.
-pub const MAX_RECORD_FIELDS: usize = 500;
+pub(crate) const MAX_RECORD_FIELDS: usize = 500;
 
 /// The maximum number of bytes of a message body, key or value that a worker sends to the page.
-pub const MAX_PAYLOAD_BYTES: usize = 256 << 10;
+pub(crate) const MAX_PAYLOAD_BYTES: usize = 256 << 10;
 
 /// The maximum number of characters of a property or a text field that a worker sends to the page.
 const MAX_TEXT_CHARS: usize = 4096;

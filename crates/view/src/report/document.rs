@@ -68,7 +68,7 @@ impl Document {
     }
 
     /// Adds a paragraph from the translated template `key`, with `facts` filling its placeholders.
-    pub fn add_translated_paragraph(&mut self, key: &str, facts: &Facts) {
+    pub(crate) fn add_translated_paragraph(&mut self, key: &str, facts: &Facts) {
         self.paragraph([self.language.sentence(key, facts)]);
     }
 
@@ -115,7 +115,7 @@ impl Document {
     }
 
     /// Adds a table under its own heading, unless it has no rows.
-    pub fn titled_table<const N: usize>(
+    pub(crate) fn titled_table<const N: usize>(
         &mut self,
         heading: &'static str,
         columns: [ColumnKey; N],

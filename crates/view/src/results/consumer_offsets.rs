@@ -301,11 +301,11 @@ pub(crate) fn format_offset(known: Option<i64>) -> String {
 
 /// The names of the consumer groups, keyed by queue name and then by the log offset of the group's
 /// next message.
-pub type ResumePoints = BTreeMap<String, BTreeMap<i64, Vec<String>>>;
+pub(crate) type ResumePoints = BTreeMap<String, BTreeMap<i64, Vec<String>>>;
 
 /// Returns where in the log each group resumes. A group that has consumed everything is placed at
 /// the end of the log.
-pub fn resume_points(consumer_offsets: &ConsumerOffsets) -> ResumePoints {
+pub(crate) fn resume_points(consumer_offsets: &ConsumerOffsets) -> ResumePoints {
     let log_end = consumer_offsets.commit_log.map(|log| log.max_offset);
     let mut readers = ResumePoints::new();
     for row in &consumer_offsets.groups {

@@ -34,7 +34,11 @@ pub fn explain_loss(loss: &Loss, broker: &BrokerUsed, language: Language) -> Str
 
 /// Lists the lost offsets of each queue or partition: `0: 11–15; 3: 7 … 90`. Dots mean that only
 /// some offsets in the range are lost.
-pub fn format_lost_offsets(topic: &LostTopic, max_queues: usize, language: Language) -> String {
+pub(crate) fn format_lost_offsets(
+    topic: &LostTopic,
+    max_queues: usize,
+    language: Language,
+) -> String {
     let number = numbers::offset;
     let one = |(queue, offsets): (&i32, &LostOffsets)| {
         let (first, last) = (offsets.first, offsets.last);
@@ -165,7 +169,7 @@ pub(crate) fn describe_torn_tail(count: &LossCount, language: Language) -> Sente
 
 /// Lists the counts by kind of loss, such as `3 truncated, 1 damaged`. If there is only one kind,
 /// it returns just that label.
-pub fn describe_counts_by_loss_kind(count: &LossCount, language: Language) -> String {
+pub(crate) fn describe_counts_by_loss_kind(count: &LossCount, language: Language) -> String {
     let each = LossFate::ALL.into_iter().filter(|fate| fate.is_loss());
     let each = each
         .filter(|fate| count.count_for_fate(*fate) > 0)

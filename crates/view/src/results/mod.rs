@@ -27,4 +27,4 @@ pub mod plans;
 pub mod preview;
 pub mod reconcile;
 pub mod startup_time;
-pub mod verdict;
+pub(crate) mod verdict;

@@ -30,7 +30,7 @@ pub fn describe_startup_work_and_time(
 }
 
 /// Returns the formatted time that reading `bytes` takes at `speed` MB per second.
-pub fn read_duration(bytes: u64, speed: u64) -> Fact {
+pub(crate) fn read_duration(bytes: u64, speed: u64) -> Fact {
     let seconds = bytes.checked_div(speed.saturating_mul(1_000_000));
     Fact::word(numbers::format_duration(long_of(
         seconds.unwrap_or(u64::MAX),

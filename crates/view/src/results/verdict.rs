@@ -18,7 +18,7 @@ use storescope_model::{Fact, Facts, Finding, Outcome, Severity, ids};
 
 /// A labelled number that is shown next to the verdict.
 #[derive(Clone, Debug, PartialEq)]
-pub struct StatTile {
+pub(crate) struct StatTile {
     /// The tile's ID for tests, such as `verified`. The text `tile.<id>` is its label.
     pub id: &'static str,
     pub label: &'static str,

@@ -70,7 +70,7 @@ impl OpenQuestion {
 impl Answer {
     /// Leaves out what an earlier part has said. The other questions, and the cases in which a step
     /// does not apply, become notes.
-    pub fn into_summary(mut self, language: Language) -> Summary {
+    pub(crate) fn into_summary(mut self, language: Language) -> Summary {
         let mut said = Said::default();
         said.only_new(self.headline.clone());
         self.causes.sort_by_key(|cause| cause.is_downtime);

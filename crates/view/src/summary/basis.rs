@@ -46,7 +46,7 @@ pub fn role_label(role: &Premise, language: Language) -> String {
 }
 
 /// Returns every premise as a full sentence.
-pub fn stated_premises(basis: &Basis, language: Language) -> Vec<StatedPremise> {
+pub(crate) fn stated_premises(basis: &Basis, language: Language) -> Vec<StatedPremise> {
     let premises = basis.premises().into_iter();
     premises
         .map(|(subject, premise)| StatedPremise {

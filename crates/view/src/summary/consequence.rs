@@ -42,7 +42,7 @@ fn describe_consequence(context: &SummaryContext<'_>) -> Sentence {
 }
 
 /// Says whether the broker starts, and then why not or at what cost.
-pub fn startup_result(outcome: &Outcome, language: Language) -> Sentence {
+pub(crate) fn startup_result(outcome: &Outcome, language: Language) -> Sentence {
     let end = &outcome.end;
     let of_rule = end.rule.as_ref().map(|rule| FindingText::End.key(rule));
     if let Some(own) = of_rule.and_then(|key| language.find_sentence(&key, &end.facts)) {

@@ -28,18 +28,20 @@ mod steps;
 mod uncounted;
 mod warnings;
 
+pub use answer::Answer;
 pub use answer::Choice;
-pub use answer::{Answer, OpenQuestion, OtherAnswer};
-pub use basis::{role_label, stated_premises};
+pub(crate) use answer::{OpenQuestion, OtherAnswer};
+pub use basis::role_label;
+pub(crate) use basis::stated_premises;
 pub use conditions::plan_conditions;
 pub use consequence::consequence;
-pub use consequence::startup_result;
+pub(crate) use consequence::startup_result;
 pub use cost_labels::CostLabels;
 pub use incident::Incident;
 pub use invocation::{Invocation, ShellCommand};
 pub use placeholders::{describe_placeholders, store_placeholders};
 pub use problems::ListedCause;
-pub use step::steps_for_findings;
+pub(crate) use step::steps_for_findings;
 pub use step::{DescribedStep, step};
 
 use super::Tone;
@@ -235,7 +237,7 @@ pub struct PlanComparisonRow {
 
 impl PlanComparisonRow {
     /// Returns the label, marked if this is the advised option.
-    pub fn marked_label(&self, language: Language) -> Sentence {
+    pub(crate) fn marked_label(&self, language: Language) -> Sentence {
         if self.is_advised {
             language.sentence(
                 keys::OPTION_ADVISED,
@@ -378,7 +380,7 @@ pub fn summary(
 }
 
 /// Like [`summary`]. Its commands name the store as `invocation` does.
-pub fn summary_with_commands(
+pub(crate) fn summary_with_commands(
     outcome: &Outcome,
     plans: Option<&[Plan]>,
     hazards: &[Finding],

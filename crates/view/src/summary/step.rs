@@ -85,7 +85,7 @@ pub fn step(
 
 /// Returns the steps for each kind of the `findings` of several nodes. A command that two nodes
 /// need appears once, and one command covers all partitions of a group.
-pub fn steps_for_findings(findings: &[&Finding], language: Language) -> Vec<DescribedStep> {
+pub(crate) fn steps_for_findings(findings: &[&Finding], language: Language) -> Vec<DescribedStep> {
     let kind_of = |finding: &Finding| {
         let joint = Language::English.find(&FindingText::JointCommand.key(&finding.id));
         joint.map_or_else(|| finding.id.clone(), str::to_owned)

@@ -27,7 +27,7 @@ mod number {
 
         /// Returns the last `bytes` bytes of the word `before`, followed by the first bytes of this
         /// word.
-        pub fn preceded_by(self, before: Self, bytes: usize) -> Self {
+        pub(crate) fn preceded_by(self, before: Self, bytes: usize) -> Self {
             let bits = 8 * bytes as u32;
             Self(before.0.unbounded_shr(128 - bits) | self.0 << bits)
         }
@@ -69,7 +69,7 @@ mod vector {
         /// word. The SIMD shuffle instruction takes only constant indexes, so each byte count has
         /// its own match arm.
         #[inline(always)]
-        pub fn preceded_by(self, before: Self, bytes: usize) -> Self {
+        pub(crate) fn preceded_by(self, before: Self, bytes: usize) -> Self {
             macro_rules! shuffle {
                 ($n:literal: $($own:literal)*) => { Self(u8x16_shuffle::<$({ $own - $n }),*>(before.0, self.0)) };
                 ($($n:literal)*) => {

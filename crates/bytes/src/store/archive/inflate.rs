@@ -204,7 +204,7 @@ impl DeflatedFile {
     }
 
     /// Decodes the entire file, and returns its readable length and any damage.
-    pub fn decode_to_end(
+    pub(crate) fn decode_to_end(
         &self,
         progress: &mut dyn FnMut(u64, u64),
     ) -> Result<(u64, Option<ArchiveDamage>), ReadError> {

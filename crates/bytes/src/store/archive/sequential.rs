@@ -31,7 +31,7 @@ impl BufferedReader {
     }
 
     /// Returns the offset of the buffered block, as a measure of progress.
-    pub fn buffer_offset(&self) -> u64 {
+    pub(crate) fn buffer_offset(&self) -> u64 {
         self.buffer.borrow().0
     }
 
@@ -41,12 +41,12 @@ impl BufferedReader {
     }
 
     /// Moves the next sequential read to `offset`, which may be past the end of the file.
-    pub fn set_offset(&mut self, offset: u64) {
+    pub(crate) fn set_offset(&mut self, offset: u64) {
         self.offset = offset;
     }
 
     /// Returns the bytes at `offset`: at least `want` of them, unless the file ends first.
-    pub fn bytes_from(&self, offset: u64, want: usize) -> Result<Ref<'_, [u8]>, ReadError> {
+    pub(crate) fn bytes_from(&self, offset: u64, want: usize) -> Result<Ref<'_, [u8]>, ReadError> {
         let left = usize_of(self.file.size().saturating_sub(offset));
         let stop = offset.saturating_add(u64_of(want.min(left)));
         let is_buffered = {

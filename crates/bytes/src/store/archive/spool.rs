@@ -48,13 +48,13 @@ impl PageStorage {
     }
 
     /// Returns true if pages can be moved to a temporary file.
-    pub fn can_spill(&self) -> bool {
+    pub(crate) fn can_spill(&self) -> bool {
         self.temp_file.is_some()
     }
 
     /// Fails if `bytes` more decompressed bytes would exceed the limit. Data with a declared size
     /// can thus be refused before decompression.
-    pub fn check_decompressed_size_limit(&self, bytes: u64) -> Result<(), ArchiveError> {
+    pub(crate) fn check_decompressed_size_limit(&self, bytes: u64) -> Result<(), ArchiveError> {
         let limit = self.limits.unpacked;
         if self.unpacked.get().saturating_add(bytes) > limit {
             Err(ArchiveError::TooLarge { limit })

@@ -94,7 +94,7 @@ impl CachedExtents {
     }
 
     /// Like [`Self::insert`], for bytes of which some may be cached already.
-    pub fn insert_missing(&mut self, offset: u64, bytes: &[u8], budget: &MemoryBudget) {
+    pub(crate) fn insert_missing(&mut self, offset: u64, bytes: &[u8], budget: &MemoryBudget) {
         let range = offset..offset.saturating_add(u64_of(bytes.len()));
         for gap in self.visit_overlaps(range, |_, _, _| {}) {
             let part = bytes.get(indexes_of(&gap, offset)).unwrap_or_default();
@@ -136,7 +136,7 @@ impl CachedExtents {
 
     /// If `offset` is in a cached range of zeros, returns the end of that range. Otherwise returns
     /// `offset`.
-    pub fn skip_zeros(&self, offset: u64) -> u64 {
+    pub(crate) fn skip_zeros(&self, offset: u64) -> u64 {
         match self.by_start.range(..=offset).next_back() {
             Some((start, Extent::Zeros(len))) => start.saturating_add(*len).max(offset),
             _ => offset,
@@ -144,7 +144,7 @@ impl CachedExtents {
     }
 
     /// Returns true if `offset` is in a cached range of data.
-    pub fn has_data_at(&self, offset: u64) -> bool {
+    pub(crate) fn has_data_at(&self, offset: u64) -> bool {
         let before = self.by_start.range(..=offset).next_back();
         before.is_some_and(|(start, extent)| {
             matches!(extent, Extent::Data(_)) && offset < start.saturating_add(extent.len())
@@ -152,7 +152,7 @@ impl CachedExtents {
     }
 
     /// Returns the total length of the cached ranges of data.
-    pub fn data_bytes(&self) -> u64 {
+    pub(crate) fn data_bytes(&self) -> u64 {
         self.data_bytes
     }
 

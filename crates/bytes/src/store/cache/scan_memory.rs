@@ -90,13 +90,13 @@ impl ScanMemory {
     }
 
     /// Reduces the free memory to what about a million records need when they are compressed.
-    pub fn conserve(&self) {
+    pub(crate) fn conserve(&self) {
         self.budget.reduce_to(32 << 20);
         self.totals_budget.reduce_to(4 << 20);
     }
 
     /// Chooses whether output that exceeds the budget is kept or discarded.
-    pub fn set_keeps_overflow(&self, keeps: bool) {
+    pub(crate) fn set_keeps_overflow(&self, keeps: bool) {
         self.keeps_overflow.set(keeps);
     }
 
@@ -119,7 +119,7 @@ impl ScanMemory {
     }
 
     /// Adds up the output that `notes` returns. Returns `None` if there is no room for the totals.
-    pub fn keep_totals<N: AsRef<[u8]>>(
+    pub(crate) fn keep_totals<N: AsRef<[u8]>>(
         &self,
         add_up: AddUpRecords,
         notes: impl FnOnce() -> Option<N>,
@@ -181,7 +181,7 @@ impl RecordedNotes {
     }
 
     /// Returns true if the output is in the temporary file.
-    pub fn is_spilled(&self) -> bool {
+    pub(crate) fn is_spilled(&self) -> bool {
         matches!(*self.0.borrow(), StoredBytes::Spilled { .. })
     }
 

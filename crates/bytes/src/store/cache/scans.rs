@@ -102,7 +102,7 @@ pub(super) enum ScanSource {
 impl ScanRecordings {
     /// Returns the results of a scan, from the recording where there is one and otherwise from the
     /// file.
-    pub fn replay_or_scan(
+    pub(crate) fn replay_or_scan(
         &self,
         source: ScanSource,
         task: ScanTask,
@@ -128,7 +128,7 @@ impl ScanRecordings {
 
     /// Returns the totals of the recorded range that starts at `offset`. There are none once their
     /// share of `memory` is used up.
-    pub fn totals_at(
+    pub(crate) fn totals_at(
         &self,
         offset: u64,
         kind: &TotalsKind,

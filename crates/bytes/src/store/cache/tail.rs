@@ -38,12 +38,12 @@ impl TrailingZerosTracker {
     }
 
     /// Returns an offset from which all bytes are known to be zeros.
-    pub fn verified_start(&self) -> Option<u64> {
+    pub(crate) fn verified_start(&self) -> Option<u64> {
         self.start().filter(|_| self.unverified_bytes() == 0)
     }
 
     /// Returns the number of bytes that are assumed to be zeros and have not been read.
-    pub fn unverified_bytes(&self) -> u64 {
+    pub(crate) fn unverified_bytes(&self) -> u64 {
         match self.0.get() {
             TailState::Assumed {
                 start,
@@ -54,12 +54,12 @@ impl TrailingZerosTracker {
     }
 
     /// Records that all bytes from `start` are known to be zeros.
-    pub fn set_verified(&self, start: u64) {
+    pub(crate) fn set_verified(&self, start: u64) {
         self.0.set(TailState::Verified(start));
     }
 
     /// Records the unverified assumption that all bytes from `start` are zeros.
-    pub fn assume_zeros_from(&self, start: u64, file_size: u64) {
+    pub(crate) fn assume_zeros_from(&self, start: u64, file_size: u64) {
         self.0.set(TailState::Assumed {
             start,
             verified_from: file_size,
@@ -68,7 +68,7 @@ impl TrailingZerosTracker {
 
     /// Reads the last `bytes` bytes of the range that is only assumed to be zeros. Returns false if
     /// they are not all zeros.
-    pub fn verify_assumed_zeros(&self, file: &dyn ReadAt, bytes: u64) -> bool {
+    pub(crate) fn verify_assumed_zeros(&self, file: &dyn ReadAt, bytes: u64) -> bool {
         let TailState::Assumed {
             start,
             verified_from,

@@ -21,7 +21,8 @@ mod totals;
 mod walk;
 
 pub use threads::ScanThreadPool;
-pub use totals::{AddUpRecords, RecordTotals, TotalsKind};
+pub(crate) use totals::AddUpRecords;
+pub use totals::{RecordTotals, TotalsKind};
 pub use walk::StripeScanState;
 
 use super::ReadAt;
@@ -196,7 +197,7 @@ pub(crate) mod tests {
 
     /// A file that is scanned by three extra threads.
     #[derive(Clone)]
-    pub struct ThreadedFile {
+    pub(crate) struct ThreadedFile {
         pub bytes: Vec<u8>,
         pub block: usize,
     }

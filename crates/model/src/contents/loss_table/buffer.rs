@@ -10,7 +10,7 @@ use std::io::Cursor;
 use std::ops::Range;
 
 /// Counts every loss that is added, and buffers as many as fit around a requested range of rows.
-pub struct LossBuffer {
+pub(crate) struct LossBuffer {
     /// The range of rows that must be buffered, even if they exceed the capacity. Up to half of the
     /// capacity is used for earlier rows.
     requested: Range<u64>,
@@ -34,7 +34,7 @@ const BLOCK_BYTES: usize = 48 << 10;
 
 impl LossBuffer {
     /// Creates an empty buffer for the `requested` rows, with a capacity of `capacity` bytes.
-    pub fn for_requested_rows(requested: Range<u64>, capacity: usize) -> Self {
+    pub(crate) fn for_requested_rows(requested: Range<u64>, capacity: usize) -> Self {
         Self {
             requested,
             capacity,
@@ -86,7 +86,7 @@ impl LossBuffer {
     }
 
     /// Returns the requested rows, one per message. Those that exist are always buffered.
-    pub fn requested_rows(&self) -> LostRows {
+    pub(crate) fn requested_rows(&self) -> LostRows {
         let runs = self.decode_runs(self.requested.clone());
         LostRows {
             total: self.total,

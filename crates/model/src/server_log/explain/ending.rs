@@ -34,7 +34,7 @@ impl Ending {
     }
 
     /// Notes that the latest entry, with this `quote`, is an error of the host.
-    pub fn note_host_error(&mut self, quote: &str) {
+    pub(crate) fn note_host_error(&mut self, quote: &str) {
         self.last_error = (!self.is_stopping).then(|| quote.to_owned());
     }
 

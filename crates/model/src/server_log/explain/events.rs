@@ -70,7 +70,7 @@ impl Event {
     }
 
     /// Adds the component that logged `entry`, and the method that threw its exception.
-    pub fn with_origin(mut self, entry: &Entry) -> Self {
+    pub(crate) fn with_origin(mut self, entry: &Entry) -> Self {
         for (name, value) in [(LOGGER, entry.logger()), (METHOD, entry.throwing_method())] {
             let fact = value.map(|value| (name.into(), Fact::text(shorten(value))));
             self.line.facts.extend(fact);
@@ -152,7 +152,7 @@ impl Events {
     }
 
     /// Dismisses the failures from the startup `first` up to `exit`, which were not the broker's.
-    pub fn blame_second_process(&mut self, first: u64, exit: &Moment) {
+    pub(crate) fn blame_second_process(&mut self, first: u64, exit: &Moment) {
         for event in &mut self.0 {
             let is_its = event.moment.startup >= first && event.moment.precedes(exit, false);
             if is_its && event.impact != Impact::Harms && event.line.needs_attention() {
@@ -162,7 +162,7 @@ impl Events {
     }
 
     /// Ranks the failures before a startup after its own, because they are not why the log ends.
-    pub fn demote_before(&mut self, startup: u64) {
+    pub(crate) fn demote_before(&mut self, startup: u64) {
         let events = self.0.iter_mut();
         for event in events.filter(|event| event.moment.startup < startup) {
             event.line.relevance = event.line.relevance.max(Relevance::KnownProblem);
@@ -170,7 +170,7 @@ impl Events {
     }
 
     /// Corrects the claims of damage in a startup that also has an error of the host.
-    pub fn blame_host(&mut self, startup: u64) {
+    pub(crate) fn blame_host(&mut self, startup: u64) {
         let events = self.0.iter_mut();
         for event in events.filter(|event| event.moment.startup == startup) {
             if let Some(text) = event.text_with_host_error.take() {

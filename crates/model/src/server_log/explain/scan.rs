@@ -426,7 +426,7 @@ impl NodeScan {
     }
 
     /// Returns true if any text so far is a warning or an error, or reads like one.
-    pub fn shows_trouble(&self) -> bool {
+    pub(crate) fn shows_trouble(&self) -> bool {
         self.has_unread_error || !self.events.0.is_empty()
     }
 

@@ -19,7 +19,7 @@ pub(super) struct Moment {
 impl Moment {
     /// Returns true if the same node logged `later` afterwards, and in a later startup if
     /// `needs_restart` is set. The times matter, because an export may list the newest line first.
-    pub fn precedes(&self, later: &Self, needs_restart: bool) -> bool {
+    pub(crate) fn precedes(&self, later: &Self, needs_restart: bool) -> bool {
         let ids = self.node_id.zip(later.node_id);
         let times = self.time.zip(later.time);
         ids.is_none_or(|(own, other)| own == other)
@@ -56,7 +56,7 @@ impl Startup {
     }
 
     /// Notes that recovery begins. That is a new startup, unless the process has just launched.
-    pub fn begin_recovery(&mut self) {
+    pub(crate) fn begin_recovery(&mut self) {
         if !self.is_launched || self.has_begun_recovery || self.is_completed || self.has_exited {
             self.restart();
         }
@@ -71,7 +71,7 @@ impl Startup {
         self.ending = Ending::default();
     }
 
-    pub fn remember(&mut self, subject: &str, id: &'static str) {
+    pub(crate) fn remember(&mut self, subject: &str, id: &'static str) {
         if self.last_id_by_subject.len() >= MAX_SUBJECTS {
             self.last_id_by_subject.clear();
         }

@@ -27,7 +27,7 @@ pub(in crate::server_log) struct Entry {
 
 impl Entry {
     /// Returns the range of the line that contains the byte at `offset`, with its line break.
-    pub fn line_range(&self, offset: usize) -> Range<usize> {
+    pub(crate) fn line_range(&self, offset: usize) -> Range<usize> {
         let (before, after) = self.text.split_at_checked(offset).unwrap_or_default();
         let start = before.rfind('\n').map_or(0, |end| end.saturating_add(1));
         let rest = after.split_inclusive('\n').next().unwrap_or_default();
@@ -67,7 +67,7 @@ impl Entry {
     }
 
     /// Returns the deepest exception with its message, and its offset in the text.
-    pub fn root_exception(&self) -> Option<(usize, &str)> {
+    pub(crate) fn root_exception(&self) -> Option<(usize, &str)> {
         let chain = self.text.split("Suppressed: ").next().unwrap_or_default();
         let from = chain.rfind("Caused by:").or(self.trace).unwrap_or(0);
         let start = from.saturating_add(exception_start(self.text.get(from..)?)?);
@@ -89,7 +89,7 @@ impl Entry {
     }
 
     /// Returns the first method in the frames of the deepest exception that is not the runtime's.
-    pub fn throwing_method(&self) -> Option<&str> {
+    pub(crate) fn throwing_method(&self) -> Option<&str> {
         const RUNTIME: [&str; 5] = ["java.", "javax.", "jdk.", "sun.", "scala."];
         let from = self.root_exception().map_or(0, |(start, _)| start);
         let lines = self.text.get(from..)?.lines();

@@ -46,7 +46,7 @@ impl PasteReader {
     }
 
     /// Returns true if the file has turned out not to be text that can be read.
-    pub fn is_binary(&self) -> bool {
+    pub(crate) fn is_binary(&self) -> bool {
         self.splitter.kind == Some(FileKind::Binary) || self.is_unmarked_utf16()
     }
 

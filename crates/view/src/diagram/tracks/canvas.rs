@@ -121,7 +121,7 @@ impl<'c> Canvas<'c> {
     }
 
     /// Returns true if the picture shows how the checkpoint chooses the first file to scan.
-    pub fn has_checkpoint(&self) -> bool {
+    pub(crate) fn has_checkpoint(&self) -> bool {
         !self.is_summary && !self.is_basic
     }
 
@@ -136,16 +136,16 @@ impl<'c> Canvas<'c> {
         self.tracks.diagram.elements.extend(elements);
     }
 
-    pub fn place_pin(&mut self, pin: &Pin, centre: (f64, f64)) {
+    pub(crate) fn place_pin(&mut self, pin: &Pin, centre: (f64, f64)) {
         let element = self.pins.draw(&self.input, pin, centre);
         self.placed.push((pin.number, element));
     }
 
-    pub fn has_placed(&self, pin: &Pin) -> bool {
+    pub(crate) fn has_placed(&self, pin: &Pin) -> bool {
         self.placed.iter().any(|(number, _)| *number == pin.number)
     }
 
-    pub fn is_compact(&self) -> bool {
+    pub(crate) fn is_compact(&self) -> bool {
         self.options.height.is_none() && !self.is_summary
     }
 
@@ -163,7 +163,7 @@ impl<'c> Canvas<'c> {
     }
 
     /// Reserves a row that does not stretch.
-    pub fn next_line(&mut self, height: f64) -> RowGeometry {
+    pub(crate) fn next_line(&mut self, height: f64) -> RowGeometry {
         let band = VerticalExtent { y: self.y, height };
         self.y += height;
         RowGeometry {
@@ -193,7 +193,7 @@ impl<'c> Canvas<'c> {
     }
 
     /// Draws the offsets and their times. `marker` is an offset with a label that takes precedence.
-    pub fn draw_axis(&mut self, marker: Option<&(i64, String)>) {
+    pub(crate) fn draw_axis(&mut self, marker: Option<&(i64, String)>) {
         let (offsets, times) = (self.next_line(LINE), self.next_line(LINE));
         let taken = marker.map(|(offset, label)| label_extent(&offsets, *offset, label));
         let samples = self.sampled_times();
@@ -299,7 +299,7 @@ impl<'c> Canvas<'c> {
     }
 
     /// Ends the rows that share the scale, and draws the line of the log's new end across them.
-    pub fn draw_log_end(&mut self, marker: Option<(i64, String)>, truncates: bool) {
+    pub(crate) fn draw_log_end(&mut self, marker: Option<(i64, String)>, truncates: bool) {
         self.y += 4.0;
         self.tracks.bottom = self.y;
         let Some((offset, label)) = marker else {
@@ -321,7 +321,7 @@ impl<'c> Canvas<'c> {
     }
 
     /// Draws the log's own row with a gap at each of `file_starts`, and names its damage below it.
-    pub fn draw_log(&mut self, ranges: Vec<LabelledRange>, file_starts: &[i64]) {
+    pub(crate) fn draw_log(&mut self, ranges: Vec<LabelledRange>, file_starts: &[i64]) {
         const MAX_FILE_EDGES: usize = 100;
         problems::draw_above_log(self);
         let row = self.next_row(0.0, 38.0);
@@ -423,7 +423,7 @@ impl<'c> Canvas<'c> {
     }
 
     /// Draws a row as bars, or as single messages where those are known.
-    pub fn draw_track(
+    pub(crate) fn draw_track(
         &mut self,
         name: String,
         row: &RowGeometry,
@@ -523,7 +523,7 @@ impl<'c> Canvas<'c> {
     }
 
     /// Draws a frame around the visible offsets on `row`, where a drag moves them.
-    pub fn draw_window_frame(&mut self, row: RowGeometry) -> (f64, f64) {
+    pub(crate) fn draw_window_frame(&mut self, row: RowGeometry) -> (f64, f64) {
         let Scale { from, to, .. } = self.tracks.scale;
         let (x, width) = row.scale.pixel_extent(from, to, 4.0);
         let band = VerticalExtent {

@@ -47,7 +47,7 @@ impl FlushTime {
     }
 
     /// Reserves the line for the label, above the track.
-    pub fn reserve_line(self, canvas: &mut Canvas<'_>) -> Option<LabelLine> {
+    pub(crate) fn reserve_line(self, canvas: &mut Canvas<'_>) -> Option<LabelLine> {
         let time = self.stored(canvas)?;
         let row = canvas.next_line(LINE);
         Some(LabelLine {
