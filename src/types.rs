@@ -16,11 +16,11 @@ pub use storescope_bytes::store::stripes::{
 #[doc(inline)]
 pub use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
 #[doc(inline)]
+pub use storescope_engine::AssessmentScope;
+#[doc(inline)]
+pub use storescope_engine::SimulationError;
+#[doc(inline)]
 pub use storescope_engine::input::OpenedStore;
-#[doc(inline)]
-pub use storescope_engine::lab::SimulationError;
-#[doc(inline)]
-pub use storescope_engine::planner::assessment::AssessmentScope;
 #[doc(inline)]
 pub use storescope_model::Progress;
 #[doc(inline)]

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use std::fs;
 use std::process::Command;
 use storescope_bytes::store::{DiskUsage, disk};
-use storescope_engine::planner::assessment::AssessmentScope;
+use storescope_engine::AssessmentScope;
 use storescope_engine::{Analysis, input};
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::result::advice::{Advice, AdvisedAction};

@@ -13,7 +13,7 @@ use fixtures::sampling::{is_complete, sample, step};
 use rayon::prelude::*;
 use serde_json::Value;
 use std::fs;
-use storescope_engine::planner::assessment::AssessmentScope;
+use storescope_engine::AssessmentScope;
 use storescope_engine::{Analysis, input};
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::broker::salvage::ExportSelection;

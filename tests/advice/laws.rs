@@ -5,7 +5,7 @@
 use crate::support::aged::aged;
 use crate::support::faults::{PAGE, STORES, damaged, draw, paths_in, possible_faults, seeds};
 use crate::support::incidents::json;
-use crate::support::kafka_batch::{BatchHeaderFields, Record, TRANSACTIONAL, encode_batch};
+use crate::support::kafka_batch::{BatchHeaderFields, Record, encode_batch};
 use crate::support::scratch::Scratch;
 use crate::support::steps::{run_printed_repair, screen};
 use fastrand::Rng;
@@ -14,7 +14,7 @@ use std::fs;
 use std::ops::Range;
 use std::rc::Rc;
 use storescope_bytes::store::{Store, StorePath};
-use storescope_engine::planner::assessment::AssessmentScope;
+use storescope_engine::AssessmentScope;
 use storescope_engine::{Analysis, input};
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::result::advice::AdvisedAction;

@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 use std::rc::Rc;
 use storescope_bytes::decode::properties::properties;
-use storescope_engine::{Analysis, operations};
+use storescope_engine::Analysis;
 use storescope_language::Language;
 use storescope_model::broker::repaired_copy::PlannedDirectory;
 use storescope_view::report::script::script_for_layout;
@@ -163,8 +163,7 @@ fn below(contents: &Contents, folder: &Path) -> Contents {
 /// names, and does not compare them.
 fn run_script(store: &Scratch, analysis: &Analysis) -> Result<PathBuf, String> {
     let plan = &analysis.plans(&mut drop).unwrap()[0];
-    let mut layout =
-        operations::copy_layout(analysis.store(), analysis.options(), plan, None).unwrap();
+    let mut layout = analysis.copy_layout(plan, None).unwrap();
     let without_content = |directory: &PlannedDirectory<'_>| {
         let mut files = directory.files.clone();
         for (path, _) in directory.files.files() {

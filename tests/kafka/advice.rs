@@ -3,7 +3,7 @@
 
 use crate::input::settings::{assert_refused, assert_starts, finding, kafka, rocketmq};
 use crate::support::incidents::{incident, json, overwrite, read, repair, steps};
-use crate::support::kafka_batch::{BatchHeaderFields, Record, TRANSACTIONAL, encode_batch};
+use crate::support::kafka_batch::{BatchHeaderFields, Record, encode_batch};
 use crate::support::scratch::{Scratch, json_lines, run, stdout};
 use serde_json::Value;
 use std::fs::{self, File};

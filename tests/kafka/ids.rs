@@ -1,15 +1,10 @@
 //! The exit status follows the real broker on ids and locks.
 
 use crate::support::program::{OnDisk, exit_status, storescope};
+use crate::support::root;
 use crate::support::sampling::sample;
-use crate::support::{assert_none, parallel_map, root};
 use serde_json::Value;
 use std::path::PathBuf;
-use std::rc::Rc;
-use storescope_bytes::store::{Store, StorePath};
-use storescope_kafka::Kafka;
-use storescope_model::broker::{RecoveryOptions, StoreDetector};
-use storescope_model::edit::HexBytes;
 
 /// `IDS=FOLDER` selects newly recorded goldens: `FOLDER/ids-3.9.2.jsonl` and
 /// `FOLDER/bootstraps-3.9.2.jsonl`.

@@ -11,11 +11,12 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::process::{Command, Output};
 use storescope_bytes::decode::Value as Field;
-use storescope_engine::operations::message_search::MessageSearch;
+use storescope_kafka::Kafka;
 use storescope_language::Language;
-use storescope_model::broker::RecoveryOptions;
+use storescope_model::broker::{BrowseContext, StoreBrowser};
 use storescope_model::contents::filter::Filter;
-use storescope_model::contents::rows::{RecoveredLogState, RowContent};
+use storescope_model::contents::rows::MessageRow;
+use storescope_model::contents::rows::RowContent;
 
 const GONE: &str = "kafka-metadata-log-gone";
 const STRAY: &str = "kafka-stray";
@@ -68,17 +69,25 @@ impl Host {
     fn metadata(&self, kind: &str) -> Vec<BTreeMap<String, Field>> {
         let mut folders = ["meta", "data"].map(|name| self.0.path(name)).into_iter();
         let store = list(&folders.find(|path| path.exists()).unwrap());
-        let known = RecoveredLogState::default();
-        let mut search = MessageSearch::of(Filter::default(), &RecoveryOptions::default());
-        while search.read().next.is_some() {
-            search.resume(&store, &known, u64::MAX).unwrap();
-        }
-        let rows = search.get(&store, &known, 0, search.rows()).unwrap();
-        let records = rows.into_iter().filter_map(|row| match row.what {
-            RowContent::Record(record) => record.means,
-            _ => None,
-        });
-        let of_kind = records.filter(|record| record.kind == kind);
+        let (known, options) = Default::default();
+        let contents = BrowseContext::of(&store, &options, &known);
+        let mut records = Vec::new();
+        let visit = &mut |_, _, row: &MessageRow| {
+            if let RowContent::Record(record) = &row.what {
+                records.extend(record.means.clone());
+            }
+            true
+        };
+        Kafka
+            .search_messages(
+                contents,
+                &Filter::default(),
+                Default::default(),
+                u64::MAX,
+                visit,
+            )
+            .unwrap();
+        let of_kind = records.into_iter().filter(|record| record.kind == kind);
         of_kind
             .map(|record| record.fields.into_iter().collect())
             .collect()

@@ -14,7 +14,7 @@ use std::fs;
 use std::rc::Rc;
 use storescope_bytes::store::find::end_of_data;
 use storescope_bytes::store::{ReadAt, Store, StorePath, disk};
-use storescope_engine::planner::assessment::AssessmentScope;
+use storescope_engine::AssessmentScope;
 use storescope_engine::{Analysis, input};
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::edit;

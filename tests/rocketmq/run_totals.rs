@@ -12,7 +12,6 @@ use std::rc::Rc;
 use storescope_bytes::store::stripes::{RecordTotals, ScanTask, StripeResults, TotalsKind};
 use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
 use storescope_engine::input;
-use storescope_engine::operations;
 use storescope_model::broker::{RecoveryOptions, RecoveryResult};
 
 const LOG_BYTES: usize = 8 << 20;
@@ -105,13 +104,13 @@ fn with_cache(store: Store) -> Store {
 }
 
 fn start(store: &Store, options: &RecoveryOptions) -> RecoveryResult {
-    operations::recover(store, options, false, &mut drop).unwrap()
+    crate::support::recover(store, options)
 }
 
 /// Returns the outcome, the losses and the checksums of the files of a startup.
 fn describe(store: &Store, started: &RecoveryResult, options: &RecoveryOptions) -> Value {
     let mut losses = Vec::new();
-    let count = operations::losses(
+    let count = input::SUPPORTED.losses(
         store,
         started,
         options,
@@ -234,6 +233,8 @@ fn a_trial_on_a_healthy_store_and_its_search_for_losses_skip_most_records() {
 
     let options = trial_options("5.3.3", 5000);
     let trial = start(&store, &options);
-    operations::losses(&store, &trial, &options, &mut drop, &mut drop).unwrap();
+    input::SUPPORTED
+        .losses(&store, &trial, &options, &mut drop, &mut drop)
+        .unwrap();
     assert!(replayed.get() < first / 4, "{replayed:?} of {first}");
 }

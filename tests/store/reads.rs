@@ -2,7 +2,6 @@
 //! counts, so they hold on any machine.
 
 use crate::support::incidents::{LOG, incident, overwrite, zero_middle_page};
-use crate::support::kafka::Recover;
 use crate::support::scratch::Scratch;
 use std::cell::RefCell;
 use std::fs::File;

@@ -12,7 +12,7 @@ use crate::view::missing_values::missing_value;
 use crate::view::tracks::{Page, elements, ensure, texts};
 use rayon::prelude::*;
 use std::collections::BTreeSet;
-use storescope_engine::planner::assessment::AssessmentScope;
+use storescope_engine::AssessmentScope;
 use storescope_engine::{Analysis, input};
 use storescope_language::Language;
 use storescope_model::broker::RecoveryOptions;

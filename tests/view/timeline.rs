@@ -3,7 +3,7 @@
 use crate::support::incidents::incident;
 use crate::support::scratch::list;
 use std::collections::BTreeSet;
-use storescope_engine::planner::assessment::AssessmentScope;
+use storescope_engine::AssessmentScope;
 use storescope_engine::{Analysis, input};
 use storescope_model::Outcome;
 use storescope_model::broker::RecoveryOptions;

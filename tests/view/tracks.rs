@@ -18,7 +18,6 @@ use storescope_model::result::losses::{Loss, Slot};
 use storescope_view::browse::message_filter;
 use storescope_view::common::broker_terms::is_internal_topic;
 use storescope_view::diagram::data::DiagramData;
-use storescope_view::diagram::pin::Pins;
 use storescope_view::diagram::svg::Element;
 use storescope_view::diagram::tracks::{self, TrackOptions, Tracks, axis, readout};
 use storescope_view::diagram::{Diagram, DiagramInput};

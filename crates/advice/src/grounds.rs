@@ -151,7 +151,7 @@ impl<'a> Grounds<'a> {
     }
 
     /// Returns how much of `harm` the advised plan avoids.
-    pub fn avoided(&self, harm: Harm) -> u64 {
+    pub(crate) fn avoided(&self, harm: Harm) -> u64 {
         Ledger::avoided(self.as_it_is().as_ref(), self.advised().as_ref(), harm)
     }
 }

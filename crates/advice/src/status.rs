@@ -2,16 +2,14 @@
 
 use super::grounds::Grounds;
 use super::replicas::ClusterDiagnosis;
+use storescope_model::Outcome;
 use storescope_model::contents::replicas::ReplicaComparison;
-use storescope_model::finding::FindingRole;
-use storescope_model::result::advice::AdvisedAction;
 use storescope_model::result::check_report::CheckReport;
 use storescope_model::result::concern::Concern;
 use storescope_model::result::losses::LossCount;
 use storescope_model::result::outcome::EndKind;
 use storescope_model::result::plan::{LossTotals, Plan};
-use storescope_model::result::problem::{CauseKind, Origin, Problem, Remedy};
-use storescope_model::{Finding, Outcome, Severity};
+use storescope_model::result::problem::Problem;
 
 /// What an answer means to a script.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

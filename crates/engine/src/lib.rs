@@ -13,18 +13,23 @@
 //! | `analysis` | Computes each answer about one opened store once. |
 //! | `simulation` | Builds and analyses the store of an essay's figure. |
 //! | `worker` | Handles the page's requests. |
+//! | `tests` | Runs all of these on the recorded cases. |
 
 #![cfg_attr(test, allow(clippy::restriction, reason = "tests may panic"))]
 
 pub mod analysis;
 pub mod cluster;
 pub mod input;
-pub mod lab;
-pub mod operations;
-pub mod planner;
-pub mod simulation;
+mod lab;
+mod operations;
+mod planner;
+mod simulation;
+#[cfg(test)]
+mod tests;
 pub mod worker;
 
 #[cfg(not(target_arch = "wasm32"))]
 pub use analysis::OpenError;
 pub use analysis::{Analysis, GuardAnalysis};
+pub use lab::SimulationError;
+pub use planner::assessment::AssessmentScope;

@@ -297,9 +297,7 @@ impl broker::StoreAnalyzer for Kafka {
         if let Err(unread) = store.is_listed() {
             return Ok(CheckReport::incomplete(&outcome.broker, unread));
         }
-        Ok(check::audit_with_settings(
-            store, options, outcome, progress,
-        ))
+        Ok(check::audit(store, options, outcome, progress))
     }
 
     fn for_each_lost_message(

@@ -242,6 +242,7 @@ pub fn slots(template: &str) -> Vec<&str> {
 }
 
 /// Returns the unsupported formats in a template's placeholders, such as `byte` in `{n:byte}`.
+#[cfg(test)]
 pub(crate) fn unknown_formats(template: &str) -> Vec<&str> {
     let unknown = |token| match token {
         TemplateToken::Slot { format, .. } => {

@@ -183,7 +183,7 @@ fn has_bare_option(text: &str) -> bool {
 #[test]
 fn the_page_shows_no_terminal_option() {
     /// The texts that only the command line prints, and one that names an option of Docker.
-    const EXEMPT: [&str; 13] = [
+    const EXEMPT: [&str; 12] = [
         "exported.earlier-invalid",
         "exported.repair-saves",
         "output.exists",
@@ -192,7 +192,6 @@ fn the_page_shows_no_terminal_option() {
         "guard.",
         "repair.",
         "screen.",
-        "candidates.assumed",
         "partitions.more",
         "command.",
         "explain.not-a-log.command",

@@ -10,7 +10,6 @@ use storescope_model::ids::rule_ids;
 use storescope_model::replay::rule::RuleCitation;
 use storescope_model::replay::trace::RuleId;
 use storescope_model::rules;
-pub use storescope_model::versions::release::ActiveRules;
 
 rules! {
     // Files that the broker reads before it opens its store

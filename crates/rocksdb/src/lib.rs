@@ -127,7 +127,7 @@ impl Database {
     /// Opens the database in `folder`, and replays its write-ahead logs in memory.
     pub fn open(store: &Store, folder: &StorePath, how: OpenOptions<'_>) -> DatabaseResult<Self> {
         let mut sessions = TableSessions::new();
-        let manifest = Manifest::read_with_sessions(store, folder, &mut sessions)?;
+        let manifest = Manifest::read(store, folder, &mut sessions)?;
         let mut families = BTreeMap::new();
         let (mut memtables, skipped_log) =
             write_ahead::replay_and_find_gap(store, folder, &manifest, how.replay)?;

@@ -68,12 +68,8 @@ struct VersionEdit {
 
 impl Manifest {
     /// Reads the manifest of the database in `folder`.
-    pub fn read(store: &Store, folder: &StorePath) -> DatabaseResult<Self> {
-        Self::read_with_sessions(store, folder, &mut TableSessions::new())
-    }
-
-    /// Like [`Self::read`], and also fills in `sessions`.
-    pub(super) fn read_with_sessions(
+    /// Also fills in `sessions`.
+    pub(super) fn read(
         store: &Store,
         folder: &StorePath,
         sessions: &mut TableSessions,

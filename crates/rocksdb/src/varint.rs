@@ -25,7 +25,7 @@ impl<'a> SliceReader<'a> {
     }
 
     /// Reads one byte.
-    pub fn byte(&mut self) -> Option<u8> {
+    pub(crate) fn byte(&mut self) -> Option<u8> {
         let (first, rest) = self.0.split_first()?;
         self.0 = rest;
         Some(*first)

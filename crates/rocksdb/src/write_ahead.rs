@@ -155,7 +155,7 @@ impl ReplayState<'_> {
 impl Memtable {
     /// Returns true if an unflushed range deletion covers `key`, which hides any value of the key
     /// in the SST files.
-    pub fn has_deleted(&self, key: &[u8]) -> bool {
+    pub(crate) fn has_deleted(&self, key: &[u8]) -> bool {
         let over = |(from, to): &(Vec<u8>, Vec<u8>)| **from <= *key && *key < **to;
         self.deleted.iter().any(over)
     }

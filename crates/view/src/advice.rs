@@ -1,6 +1,6 @@
 //! The advice and the problems of a diagnosis, for the JSON output and the `check` command.
 
-use super::summary::{Diagnosed, Invocation, stated_premises, summary, with_diagnosis};
+use super::summary::{Diagnosed, Invocation, stated_premises, with_diagnosis};
 use storescope_advice::Problem;
 use storescope_bytes::store::StorePath;
 use storescope_language::{Language, Sentence};
@@ -60,9 +60,4 @@ pub(crate) fn advice_for_json(outcome: &Outcome, plans: Option<&[Plan]>) -> Advi
     with_diagnosis(outcome, plans, |diagnosed| {
         diagnosed.stated_advice(&Invocation::default())
     })
-}
-
-/// Returns the [paragraph](super::summary::Summary::paragraph) of such a result.
-pub fn sentence(outcome: &Outcome, plans: Option<&[Plan]>, language: Language) -> Sentence {
-    summary(outcome, plans, &[], language).paragraph()
 }

@@ -23,7 +23,7 @@
 //! | [`cluster`] | The same for several nodes. |
 //! | [`problems`] | Every finding under its problem, and what has been checked. |
 //! | [`wanted_input`] | What the user can add to change the answer. |
-//! | [`advice`] | The summary as one paragraph. |
+//! | `advice` | The advice and the problems as JSON. |
 //! | [`prediction`] | The question about a sample whose result is hidden. |
 //! | [`explained_log`] | The explanation of a log without its store. |
 //! | [`text`] | An outcome as lines of text for the command line. |
@@ -33,7 +33,7 @@
 
 #![cfg_attr(test, allow(clippy::restriction, reason = "tests may panic"))]
 
-pub mod advice;
+mod advice;
 pub mod browse;
 pub mod capsule;
 pub mod cluster;

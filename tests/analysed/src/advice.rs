@@ -2,14 +2,14 @@
 
 use storescope_bytes::store::Store;
 use storescope_engine::Analysis;
+use storescope_engine::AssessmentScope;
 use storescope_engine::input::OpenedStore;
-use storescope_engine::planner::assessment::AssessmentScope;
-use storescope_language::Language;
+use storescope_language::{Language, Sentence};
 use storescope_model::Outcome;
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::evidence::Evidence;
 use storescope_model::result::plan::Plan;
-use storescope_view::advice::sentence;
+use storescope_view::summary::summary;
 use storescope_view::text;
 
 /// Returns the analysis of a store that needs no opening.
@@ -58,4 +58,9 @@ pub fn outcome_lines(outcome: &Outcome, language: Language) -> Vec<String> {
     let mut lines = text::verdict_lines(outcome, language);
     lines.extend(text::detail_lines(outcome, language));
     lines
+}
+
+/// Returns the advice as one paragraph. `plans` are `None` if they were not assessed.
+pub fn sentence(outcome: &Outcome, plans: Option<&[Plan]>, language: Language) -> Sentence {
+    summary(outcome, plans, &[], language).paragraph()
 }

@@ -1,7 +1,6 @@
 //! Runs the engine on the recorded cases, for the tests of the engine and of the programs.
 
 pub mod advice;
-pub mod checks;
 pub mod kafka;
 pub mod losses;
 pub mod plans;
@@ -13,8 +12,9 @@ pub use recorded::*;
 use cache::Cache;
 use case::Case;
 use std::path::PathBuf;
+use std::rc::Rc;
 use storescope_bytes::store::Store;
-use storescope_engine::operations;
+use storescope_engine::input;
 use storescope_model::Outcome;
 use storescope_model::broker::{RecoveryOptions, RecoveryResult};
 
@@ -37,12 +37,14 @@ pub fn recover_with_state(store: &Store, asked: &RecoveryOptions) -> RecoveryRes
 }
 
 fn run_recovery(store: &Store, asked: &RecoveryOptions, with_state: bool) -> RecoveryResult {
-    let recovered = operations::recover(store, asked, with_state, &mut |_| {});
-    let mut recovered = recovered.unwrap_or_else(|bad| panic!("{bad:?}"));
-    if let Some(at) = asked.at
-        && let Some(forecast) = operations::first_hour_retention(store, &recovered, asked, at)
-    {
-        recovered.outcome.add_retention(at, forecast);
+    let analysis = advice::analysis_of(store, asked).with_state(with_state);
+    let recovered = analysis.startup(&mut drop).unwrap().clone();
+    drop(analysis);
+    let mut recovered = Rc::into_inner(recovered).unwrap();
+    if let Some(at) = asked.at.filter(|_| recovered.outcome.end.is_loaded()) {
+        let forecast =
+            input::model_for(store, asked).forecast_retention(store, &recovered, asked, at);
+        recovered.outcome.add_retention(at, forecast.unwrap());
     }
     recovered
 }

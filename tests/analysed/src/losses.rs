@@ -2,7 +2,7 @@
 
 use super::recover;
 use storescope_bytes::store::Store;
-use storescope_engine::operations;
+use storescope_engine::input;
 use storescope_language::{Language, numbers};
 use storescope_model::Outcome;
 use storescope_model::broker::RecoveryOptions;
@@ -16,7 +16,9 @@ pub fn lost_messages(store: &Store, asked: &RecoveryOptions) -> Vec<Loss> {
     let mut started = recover(store, asked);
     let mut listed = Vec::new();
     let keep = &mut |run: Loss| listed.extend(run.each());
-    started.outcome.losses = operations::losses(store, &started, asked, keep, &mut |_| {}).unwrap();
+    started.outcome.losses = input::SUPPORTED
+        .losses(store, &started, asked, keep, &mut |_| {})
+        .unwrap();
     listed.retain(|loss| loss.fate.is_loss());
     let mut names: Vec<_> = listed.iter().map(|loss| (&loss.topic, loss.slot)).collect();
     names.sort_unstable();

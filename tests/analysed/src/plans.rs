@@ -2,7 +2,7 @@
 
 use super::advice::analysis_of;
 use storescope_bytes::store::Store;
-use storescope_engine::planner::assessment::AssessmentScope;
+use storescope_engine::AssessmentScope;
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::edit::Edit;
 use storescope_model::result::plan::Plan;

@@ -8,7 +8,6 @@ use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use storescope_bytes::store::Store;
-use storescope_model::Outcome;
 use storescope_model::broker::RecoveryOptions;
 
 /// The versions for which every scenario is recorded.

@@ -11,16 +11,15 @@ pub mod releases;
 
 pub use fixtures::*;
 
-use cache::Cache;
 use case::{Case, StoreFiles};
 use host::VariedBlockFile;
 use rayon::prelude::*;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::rc::Rc;
 use std::sync::{LazyLock, Mutex};
 use storescope_bytes::store::{Store, StorePath};
-use storescope_model::broker::{RecoveryOptions, RecoveryResult};
-use storescope_model::result::outcome::{Ledger, Outcome};
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::result::outcome::Ledger;
 
 /// The tests use the program's allocator, with which their thousands of recoveries take less time.
 #[global_allocator]

@@ -1,6 +1,5 @@
 //! Turns a finding into a problem, in the scope that its check has stated.
 
-use std::borrow::Cow;
 use storescope_bytes::store::StorePath;
 use storescope_model::Scope;
 use storescope_model::effect::Grade;
@@ -8,8 +7,7 @@ use storescope_model::finding::FindingRole;
 use storescope_model::harm::Harm;
 use storescope_model::result::finding_scope::{partition_at, stated_scopes};
 use storescope_model::result::problem::{Cause, CauseKind, Origin, Problem};
-use storescope_model::scope::partition_folder;
-use storescope_model::{Facts, Finding, Outcome, unstated};
+use storescope_model::{Facts, Finding, Outcome};
 
 /// Returns the problem whose cause is `finding`.
 pub(crate) fn problem_of(outcome: &Outcome, finding: &Finding) -> Problem {

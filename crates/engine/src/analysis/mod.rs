@@ -40,7 +40,6 @@ mod what_if;
 
 pub use compare::ReplicaError;
 pub use guard::GuardAnalysis;
-pub(crate) use intact_messages::IntactMessages;
 pub use node::{ClusterNode, NodeRepair};
 #[cfg(not(target_arch = "wasm32"))]
 pub use open::{OpenError, displaced_names_path, names_file_path};
@@ -73,7 +72,7 @@ use storescope_view::summary::Invocation;
 pub mod nodes {
     pub use super::nodes_in_input::open_nodes_and_summaries;
     pub use super::summary_files::read_summaries;
-    pub(crate) use crate::cluster::compare_peers;
+
     pub use crate::cluster::equalize::Equalizer;
     pub use crate::cluster::quick::{compare_quickly, read_all};
     pub use crate::cluster::summary::NodeSummary;

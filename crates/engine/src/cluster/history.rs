@@ -153,7 +153,7 @@ impl<'l> History<'l> {
     }
 
     /// Returns true if a later leader has begun at or before `run`, and so never had it.
-    pub fn is_superseded(&self, run: &Run) -> bool {
+    pub(crate) fn is_superseded(&self, run: &Run) -> bool {
         !run.is_filler && !run.is_suspect && epoch_at(&self.epochs, run.offset) > Some(run.epoch)
     }
 

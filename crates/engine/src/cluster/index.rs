@@ -76,7 +76,7 @@ impl LogIndex {
     }
 
     /// Returns the index of `copy`, which is this log after a change to some of its files.
-    pub fn updated(
+    pub(crate) fn updated(
         &self,
         copy: Box<dyn LogReplica>,
         is_changed: impl Fn(&StorePath) -> bool,

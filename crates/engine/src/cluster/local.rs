@@ -124,7 +124,7 @@ impl LocalLogs {
     }
 
     /// Reads each log of which only the end has been read.
-    pub fn read_all(&mut self, progress: &mut dyn FnMut(Progress)) -> Result<(), ReadError> {
+    pub(crate) fn read_all(&mut self, progress: &mut dyn FnMut(Progress)) -> Result<(), ReadError> {
         let mut on_bytes = progress_reporter(self.store.bytes(), progress);
         for index in self.logs.values_mut() {
             if index.read_from.is_some() {

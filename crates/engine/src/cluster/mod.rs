@@ -35,7 +35,7 @@ mod history;
 mod identity;
 mod index;
 pub(crate) mod local;
-pub mod logs;
+pub(crate) mod logs;
 mod merge;
 pub(crate) mod nodes;
 mod patches;

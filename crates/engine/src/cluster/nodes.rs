@@ -95,7 +95,7 @@ fn parse_offsets_json(path: &StorePath, json: &str) -> Result<ConsumerOffsets, E
 
 /// Compares the queues and consumer offsets of two nodes. It is an error if they are different
 /// kinds of broker, or if nothing is known about one of them.
-pub fn compare_nodes(
+pub(crate) fn compare_nodes(
     left: &ConsumerOffsets,
     right: &ConsumerOffsets,
 ) -> Result<NodePairComparison, Explanation> {

@@ -196,7 +196,7 @@ impl Run {
     }
 
     /// Returns true for the padding at the end of a file, which the broker itself has written.
-    pub fn is_padding(&self) -> bool {
+    pub(crate) fn is_padding(&self) -> bool {
         self.is_filler && self.messages == 0 && self.time_ms == 0
     }
 }

@@ -63,7 +63,7 @@ impl SharedLog {
     }
 
     /// Returns true for a log whose copies a repair makes equal. Raft repairs the metadata.
-    pub fn is_replicated(&self) -> bool {
+    pub(crate) fn is_replicated(&self) -> bool {
         self.copies.len() > 1 && !self.has(|info| info.is_metadata)
     }
 

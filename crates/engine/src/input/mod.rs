@@ -24,7 +24,6 @@ mod settings_file;
 
 pub use directories::{DirectoryIdentity, DirectoryRelation};
 pub use explain::ExplainedInput;
-pub(crate) use explain::LogReader;
 pub(crate) use failed_reads::add_failed_read_findings;
 pub use failed_reads::failed_read_findings;
 pub(crate) use host::misplacement;

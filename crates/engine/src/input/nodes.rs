@@ -4,26 +4,14 @@ use super::{BrokerList, OpenedStore};
 use std::collections::BTreeSet;
 use std::rc::Rc;
 use storescope_bytes::store::{ReadAt, Store, StorePath};
+use storescope_model::Finding;
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::contents::replicas::SUMMARY_ENDING;
-use storescope_model::{Finding, Progress};
 
 /// The maximum number of other nodes whose files are used as sources for a repair.
 const MAX_REPLICAS: usize = 8;
 
 impl BrokerList<'_> {
-    /// Opens the store of each broker node in the input, and returns it with the node's folder
-    /// name. The result is empty if the input holds only one node.
-    pub fn open_nodes(
-        self,
-        input: Store,
-        options: &RecoveryOptions,
-        progress: &mut dyn FnMut(Progress),
-    ) -> Vec<(String, OpenedStore)> {
-        let (input, findings) = self.expand_archives(input, progress);
-        self.open_expanded_nodes(&input, &findings, options)
-    }
-
     /// Like [`Self::open_nodes`], for an input whose archives are expanded. Each node gets the
     /// warnings among their `findings`, because it may lack the files that were left out.
     pub(crate) fn open_expanded_nodes(

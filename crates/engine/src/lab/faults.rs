@@ -28,7 +28,7 @@ pub struct FaultInjectionResult {
 }
 
 /// Applies `actions` in order to a copy of `store`.
-pub fn apply_actions(
+pub(crate) fn apply_actions(
     store: &Store,
     options: &RecoveryOptions,
     actions: &[SimulatedWriteOrFault],

@@ -7,7 +7,6 @@ pub mod faults;
 
 use crate::input;
 use crate::operations;
-use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt;
 use std::rc::Rc;
@@ -15,11 +14,9 @@ use storescope_bytes::store::{ReadError, Store};
 use storescope_model::broker::{BadRequest, RecoveryOptions, RecoveryResult};
 use storescope_model::edit::{self, Edit};
 use storescope_model::evidence::Evidence;
-use storescope_model::result::difference::{ComparedVerdictField, verdict_differences};
-use storescope_model::result::outcome::{
-    AlternativeReleases, BrokerUsed, EndKind, EntryCounts, Ledger, StartupEnd,
-};
-use storescope_model::what_if::{OutcomeSummary, WhatIf};
+use storescope_model::result::difference::verdict_differences;
+use storescope_model::result::outcome::{AlternativeReleases, BrokerUsed, EndKind};
+use storescope_model::what_if::WhatIf;
 use storescope_model::{Outcome, Progress};
 
 /// The reason why a scenario could not be simulated.
@@ -53,7 +50,7 @@ impl fmt::Display for SimulationError {
 impl std::error::Error for SimulationError {}
 
 /// Simulates the startup in a scenario.
-pub fn recover(
+pub(crate) fn recover(
     scenario: &WhatIf,
     store: &Store,
     progress: &mut dyn FnMut(Progress),

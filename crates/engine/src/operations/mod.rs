@@ -29,7 +29,7 @@ use storescope_model::{Fact, Finding, Outcome, Progress, Severity, ids};
 /// A real broker starts on any directory, so the outcome has no verdict if the files are not a
 /// store of that broker. The outcome also accounts for missing parts of the store, hazards that
 /// prevent startup, and failed reads.
-pub fn recover(
+pub(crate) fn recover(
     store: &Store,
     options: &RecoveryOptions,
     with_state: bool,
@@ -106,7 +106,10 @@ pub(crate) fn preview_startup(store: &Store, options: &RecoveryOptions) -> Optio
 /// Returns an early preview of the startup from file names and sizes; see
 /// [`storescope_model::broker::StartupSimulator::preview_startup_from_listing`]. Returns `None` if the files
 /// are not a store, or if the options include edits.
-pub fn preview_from_listing(input: Store, options: &RecoveryOptions) -> Option<StartupPreview> {
+pub(crate) fn preview_from_listing(
+    input: Store,
+    options: &RecoveryOptions,
+) -> Option<StartupPreview> {
     let opened = SUPPORTED.open(input, options, &mut |_| {}).ok()?;
     let (listed, options) = (&opened.store, options.with_config(opened.conf.as_ref()));
     let broker = model_for(listed, &options);
@@ -127,7 +130,7 @@ const MIN_PREVIEW_BYTES: u64 = 256 << 20;
 ///
 /// `original` is the unmodified store. Returns `None` if the broker does not finish loading its
 /// files, unless it has truncated records by then.
-pub fn losses(
+pub(crate) fn losses(
     original: &Store,
     started: &RecoveryResult,
     options: &RecoveryOptions,
@@ -139,7 +142,7 @@ pub fn losses(
 
 /// Runs [`losses`] and stores the counts in the outcome. On an error, the outcome gets a finding
 /// that marks it as incomplete.
-pub fn count_losses(
+pub(crate) fn count_losses(
     original: &Store,
     started: &mut RecoveryResult,
     options: &RecoveryOptions,
@@ -198,7 +201,7 @@ impl BrokerList<'_> {
     }
 
     /// Like [`count_losses`], for this list of brokers.
-    pub fn count_losses(
+    pub(crate) fn count_losses(
         self,
         original: &Store,
         started: &mut RecoveryResult,
@@ -225,7 +228,7 @@ impl BrokerList<'_> {
 ///
 /// Returns `None` if the broker does not start, if its retention is not simulated, or if the input
 /// is a saved analysis without the store's files.
-pub fn first_hour_retention(
+pub(crate) fn first_hour_retention(
     original: &Store,
     started: &RecoveryResult,
     options: &RecoveryOptions,
@@ -244,7 +247,7 @@ pub fn first_hour_retention(
 }
 
 /// Works out where each consumer group resumes after startup.
-pub fn consumer_offsets(
+pub(crate) fn consumer_offsets(
     original: &Store,
     started: &RecoveryResult,
     options: &RecoveryOptions,
@@ -274,24 +277,6 @@ pub(crate) fn parse_consumer_offsets(file: &StorePath, text: &str) -> Option<Con
             ..positions
         })
     })
-}
-
-/// Reads the entire store and reports all damage. A startup is simulated first, to flag the
-/// findings that affect startup and to count the lost messages.
-pub fn check(
-    store: &Store,
-    options: &RecoveryOptions,
-    progress: &mut dyn FnMut(Progress),
-) -> Result<CheckReport, BadRequest> {
-    let recovered = recover(store, options, false, progress)?;
-    let mut checked = check_store_with_outcome(store, options, &recovered.outcome, progress)?;
-    match losses(store, &recovered, options, &mut drop, progress) {
-        Ok(count) => checked.losses = count,
-        Err(error) => checked.findings.push(Finding::failed_read(error)),
-    }
-    failed_reads::add_failed_read_findings(store, &mut checked.findings);
-    checked.findings.sort_by_key(|finding| finding.severity);
-    Ok(checked)
 }
 
 /// Like [`check`], for a startup that has already been simulated. It does not count losses.

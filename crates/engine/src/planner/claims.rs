@@ -3,7 +3,6 @@
 use super::basis::Assessed;
 use crate::cluster::{self, Node};
 use std::iter::once;
-use storescope_advice::problems;
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::broker::advisor::StartupImpact;
 use storescope_model::contents::replicas::{ComparedLog, ReplicaComparison, ReplicaFix};

@@ -29,7 +29,7 @@ use storescope_model::result::problem::Problem;
 use storescope_model::{Finding, Severity, ids};
 
 /// Returns the single repairs that a user can combine by hand.
-pub fn available_repairs(
+pub(crate) fn available_repairs(
     store: &Store,
     started: &RecoveryResult,
     options: &RecoveryOptions,

@@ -37,7 +37,7 @@ impl Safeguard<'_> {
     }
 
     /// Returns a finding if `repair` breaks the rule. It says what the operator can do instead.
-    pub fn objection_to(&self, repair: &Repair) -> Result<Option<Finding>, ReadError> {
+    pub(crate) fn objection_to(&self, repair: &Repair) -> Result<Option<Finding>, ReadError> {
         if let Some(finding) = self.broker.objection_to(self.store, self.options, repair)? {
             return Ok(Some(finding));
         }

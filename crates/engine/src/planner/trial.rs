@@ -125,7 +125,11 @@ impl PlanSimulator<'_> {
         Ok((edited, options_with_setting_edits(&self.options, &steps)))
     }
 
-    pub fn safeguard<'a>(&self, store: &'a Store, options: &'a RecoveryOptions) -> Safeguard<'a> {
+    pub(crate) fn safeguard<'a>(
+        &self,
+        store: &'a Store,
+        options: &'a RecoveryOptions,
+    ) -> Safeguard<'a> {
         Safeguard {
             broker: self.broker,
             store,
@@ -398,7 +402,7 @@ impl PlanSimulator<'_> {
     ///
     /// If `recovery` serves the same messages as one of the `known` startups, that count is
     /// returned without searching the log again.
-    pub fn count_losses<'k>(
+    pub(crate) fn count_losses<'k>(
         &self,
         repairs: &[Repair],
         recovery: &RecoveryResult,

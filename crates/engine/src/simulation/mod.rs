@@ -27,7 +27,7 @@ use storescope_view::course::figure::{Answers, Figure, Frame};
 use storescope_view::course::scene::Scene;
 
 /// Builds the store of a figure, and follows it through to the consumers.
-pub fn simulate_figure(scene: &Scene) -> Result<Figure, SimulationError> {
+pub(crate) fn simulate_figure(scene: &Scene) -> Result<Figure, SimulationError> {
     let mut stage = Stage::new(scene)?;
     let (frames, lost) = match scene.section.topics.first() {
         Some(Topic::Retention) => (running::retention(scene, &mut stage)?, 0),

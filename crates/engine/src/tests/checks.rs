@@ -1,10 +1,13 @@
 //! Runs `check` on a case's store, and provides assertions on its findings.
 
-use super::case::StoreFiles;
-use super::{case, recovery_options, store_of};
+use crate::operations;
+use analysed::case::StoreFiles;
+use analysed::{case, recovery_options, store_of};
 use std::collections::BTreeSet;
-use storescope_engine::operations;
+use storescope_bytes::store::Store;
 use storescope_language::Language;
+use storescope_model::Progress;
+use storescope_model::broker::BadRequest;
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::result::check_report::CheckReport;
 use storescope_model::{Finding, Severity};
@@ -20,7 +23,7 @@ pub const ENTRY_1: usize = 40 + 400 + 20;
 /// Runs `check` on a store.
 pub fn check(store: StoreFiles, asked: &RecoveryOptions) -> CheckReport {
     let mut told = 0;
-    let checked = operations::check(&store_of(store), asked, &mut |progress| {
+    let checked = check_without_plans(&store_of(store), asked, &mut |progress| {
         assert!(progress.bytes <= progress.of);
         told += 1;
     });
@@ -103,11 +106,29 @@ pub fn assert_found(checked: &CheckReport, id: &str, path: &str, offset: u64, le
     );
 }
 
-/// Returns the ids of the warnings and errors. Hazards are tested in `crates/engine/tests/rocketmq/hazards.rs`.
+/// Returns the ids of the warnings and errors. Hazards are tested in `crates/engine/src/tests/rocketmq/hazards.rs`.
 pub fn kinds(checked: &CheckReport) -> BTreeSet<&str> {
     let grave = |finding: &&Finding| {
         finding.severity < Severity::Info && !finding.id.starts_with("hazard-")
     };
     let grave = checked.findings.iter().filter(grave);
     grave.map(|finding| finding.id.as_str()).collect()
+}
+
+/// Checks the store and counts its losses, without the plans that `Analysis::check` searches.
+pub fn check_without_plans(
+    store: &Store,
+    options: &RecoveryOptions,
+    progress: &mut dyn FnMut(Progress),
+) -> Result<CheckReport, BadRequest> {
+    let recovered = operations::recover(store, options, false, progress)?;
+    let mut checked =
+        operations::check_store_with_outcome(store, options, &recovered.outcome, progress)?;
+    match operations::losses(store, &recovered, options, &mut drop, progress) {
+        Ok(count) => checked.losses = count,
+        Err(error) => checked.findings.push(Finding::failed_read(error)),
+    }
+    crate::input::add_failed_read_findings(store, &mut checked.findings);
+    checked.findings.sort_by_key(|finding| finding.severity);
+    Ok(checked)
 }

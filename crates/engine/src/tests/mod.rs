@@ -1,8 +1,7 @@
 //! Runs the engine on the recorded cases, with one module for each subject.
 
-#![allow(clippy::restriction, reason = "tests may panic")]
-
 mod capsule;
+mod checks;
 mod course;
 mod input;
 mod kafka;
@@ -12,5 +11,3 @@ mod report;
 mod rocketmq;
 mod store;
 mod view;
-
-use analysed as support;

@@ -81,7 +81,7 @@ impl<'s> LossList<'s> {
     }
 
     /// Returns the list for a `table` from [`count_user_losses`].
-    pub fn of_users(analysis: &'s Analysis, table: &'s mut LossTable) -> Self {
+    pub(crate) fn of_users(analysis: &'s Analysis, table: &'s mut LossTable) -> Self {
         let source = LossSource {
             analysis,
             has_only_user_messages: true,

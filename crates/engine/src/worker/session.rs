@@ -148,7 +148,7 @@ impl StoreSession {
     /// Counts the lost messages in the entire log, and returns the counts with the updated summary
     /// sentence. Returns `None` if they were already counted, or if another worker ran the
     /// recovery.
-    pub fn count_losses(
+    pub(crate) fn count_losses(
         &mut self,
         progress: &mut dyn FnMut(Progress),
     ) -> Option<(Option<LossCount>, String)> {

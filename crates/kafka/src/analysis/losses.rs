@@ -39,26 +39,6 @@ use storescope_model::result::losses::{Loss, LossEvidence, LossFate, LossKind, S
 use storescope_model::scope::partition_folder;
 use storescope_model::{Fact, Finding, Location, Progress, Scope, Severity};
 
-/// Passes every lost record to `visit`. `original` is the unmodified store, and `started` is a
-/// startup on it or on an edited copy. A failed startup loses only what it has truncated.
-///
-/// Returns the folders of the partitions in which a consumer gets stuck.
-pub fn losses(
-    original: &Store,
-    started: &RecoveryResult,
-    visit: &mut dyn FnMut(Loss),
-    progress: &mut dyn FnMut(Progress),
-) -> Result<BTreeSet<StorePath>, ReadError> {
-    Ok(scan_losses_as_consumer(
-        original,
-        started,
-        &CommittedOffsetRanges::new(),
-        visit,
-        progress,
-    )?
-    .blocked_partitions)
-}
-
 /// The lowest and the highest committed offset of all groups, by the partition's folder.
 pub(crate) type CommittedOffsetRanges = BTreeMap<String, RangeInclusive<i64>>;
 

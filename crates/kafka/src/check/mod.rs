@@ -35,12 +35,8 @@ use storescope_model::{Fact, Facts, Finding, Location, Outcome, Progress, Scope,
 
 /// Checks an entire log directory. `outcome` is a simulated startup, and is used to mark the
 /// findings that affect recovery.
-pub fn audit(store: &Store, outcome: &Outcome, progress: &mut dyn FnMut(Progress)) -> CheckReport {
-    audit_with_settings(store, &RecoveryOptions::default(), outcome, progress)
-}
-
-/// Like [`audit`], and takes the size limits of batches from `options`.
-pub(super) fn audit_with_settings(
+/// The size limits of batches come from `options`.
+pub(super) fn audit(
     store: &Store,
     options: &RecoveryOptions,
     outcome: &Outcome,

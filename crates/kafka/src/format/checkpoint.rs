@@ -30,8 +30,6 @@ pub enum TextFileError {
         says: i32,
         found: usize,
     },
-    /// A required line is missing.
-    Ends,
 }
 
 /// Splits text into lines as `BufferedReader.readLine` does.

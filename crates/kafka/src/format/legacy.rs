@@ -269,17 +269,8 @@ impl WrapperDecodingMode {
 
 /// Decodes a top-level message into records: the message itself or, for a wrapper, its inner
 /// messages. `max_size` limits the size of each inner message, and not that of `message`.
-pub fn records(
-    message: LegacyMessage<'_>,
-    offset: i64,
-    mode: WrapperDecodingMode,
-    max_size: i32,
-) -> DecodedRecords {
-    records_metered(message, offset, mode, max_size, &mut 0)
-}
-
-/// Like [`records`]. For a wrapper, sets `decompressed` to the size of the decompressed data.
-pub(crate) fn records_metered(
+/// For a wrapper, sets `decompressed` to the size of the decompressed data.
+pub(crate) fn records(
     message: LegacyMessage<'_>,
     offset: i64,
     mode: WrapperDecodingMode,
@@ -311,16 +302,8 @@ pub(crate) fn records_metered(
 
 /// Returns the offset of each contained message, and whether a client accepts that message. In a
 /// compressed message (a wrapper), a client verifies the checksums of the inner messages only.
-pub fn messages(
-    message: LegacyMessage<'_>,
-    offset: i64,
-    mode: WrapperDecodingMode,
-) -> Result<Vec<(i64, bool)>, RecordError> {
-    messages_metered(message, offset, mode, &mut 0)
-}
-
-/// Like [`messages`]. For a wrapper, sets `decompressed` to the size of the decompressed data.
-pub(crate) fn messages_metered(
+/// For a wrapper, sets `decompressed` to the size of the decompressed data.
+pub(crate) fn messages(
     message: LegacyMessage<'_>,
     offset: i64,
     mode: WrapperDecodingMode,
@@ -346,16 +329,8 @@ pub(crate) fn messages_metered(
 }
 
 /// Returns the offset of the first record. A wrapper has to be decompressed for this.
-pub fn first_offset(
-    message: LegacyMessage<'_>,
-    offset: i64,
-    mode: WrapperDecodingMode,
-) -> Result<i64, RecordError> {
-    first_offset_metered(message, offset, mode, &mut 0)
-}
-
-/// Like [`first_offset`]. For a wrapper, sets `decompressed` to the size of the decompressed data.
-pub(crate) fn first_offset_metered(
+/// For a wrapper, sets `decompressed` to the size of the decompressed data.
+pub(crate) fn first_offset(
     message: LegacyMessage<'_>,
     offset: i64,
     mode: WrapperDecodingMode,

@@ -91,17 +91,13 @@ impl DecodedRecords {
 
 /// Decodes a batch as `DefaultRecordBatch.iterator` does. After an error, a compressed batch yields
 /// no records, and an uncompressed batch yields the records before the error.
-pub fn records(batch: &[u8], zstd: ZstdTrailingBytesHandling) -> DecodedRecords {
-    records_metered(batch, zstd, &mut 0)
-}
-
-/// Like [`records`], and sets `decompressed` as [`decode_records_until_error_metered`] does.
-pub(crate) fn records_metered(
+/// Sets `decompressed` as [`decode_records_until_error`] does.
+pub(crate) fn records(
     batch: &[u8],
     zstd: ZstdTrailingBytesHandling,
     decompressed: &mut u64,
 ) -> DecodedRecords {
-    let read = decode_records_until_error_metered(batch, zstd, decompressed);
+    let read = decode_records_until_error(batch, zstd, decompressed);
     let attributes = BatchHeader::new(batch).attributes().unwrap_or(0);
     match read.fault {
         Some(fault) if attributes & batch::CODEC_MASK != 0 => DecodedRecords::from_error(fault),
@@ -111,13 +107,9 @@ pub(crate) fn records_metered(
 
 /// Decodes a batch as `DefaultRecordBatch.streamingIterator` does for clients. An error yields the
 /// records before it.
-pub fn decode_records_until_error(batch: &[u8], zstd: ZstdTrailingBytesHandling) -> DecodedRecords {
-    decode_records_until_error_metered(batch, zstd, &mut 0)
-}
-
-/// Like [`decode_records_until_error`]. If the batch is decompressed, sets `decompressed` to the
-/// size of the output, even if the records are invalid. For zstd this is an upper bound.
-pub(crate) fn decode_records_until_error_metered(
+/// If the batch is decompressed, sets `decompressed` to the size of the output, even if the records
+/// are invalid. For zstd this is an upper bound.
+pub(crate) fn decode_records_until_error(
     batch: &[u8],
     zstd: ZstdTrailingBytesHandling,
     decompressed: &mut u64,
@@ -475,9 +467,4 @@ pub fn end_marker(record: &Record) -> Result<EndMarker, RecordError> {
         aborts,
         coordinator_epoch,
     })
-}
-
-/// Returns the length of a nullable key or value.
-pub fn size_of(bytes: Option<&Vec<u8>>) -> Option<u64> {
-    bytes.map(|bytes| num::u64_of(bytes.len()))
 }

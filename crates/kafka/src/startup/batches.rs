@@ -369,7 +369,7 @@ impl<'f> BatchReader<'f> {
 
     /// Decodes the records of a batch, decompressing them if necessary.
     pub fn records(&mut self, batch: &LocatedBatchHeader) -> StartupResult<DecodedRecords> {
-        self.decode_with(batch, record::records_metered)
+        self.decode_with(batch, record::records)
     }
 
     /// Returns true if a worker thread has already decoded `batch` and found one record for each of
@@ -400,7 +400,7 @@ impl<'f> BatchReader<'f> {
         &mut self,
         batch: &LocatedBatchHeader,
     ) -> StartupResult<DecodedRecords> {
-        self.decode_with(batch, record::decode_records_until_error_metered)
+        self.decode_with(batch, record::decode_records_until_error)
     }
 
     /// Like [`Self::records`], for a caller that makes a reader for each batch. `used` carries the
@@ -440,7 +440,7 @@ impl<'f> BatchReader<'f> {
             decode_v2(bytes, zstd_handling, &mut decompressed)
         } else {
             const NO_SIZE_LIMIT: i32 = i32::MAX;
-            legacy::records_metered(
+            legacy::records(
                 legacy_message(bytes),
                 batch.offset,
                 wrapper_mode,
@@ -485,7 +485,7 @@ impl<'f> BatchReader<'f> {
         let inner = self.wrapper_mode();
         let message = legacy_message(self.bytes(batch)?);
         let mut decompressed = 0;
-        let messages = legacy::messages_metered(message, offset, inner, &mut decompressed);
+        let messages = legacy::messages(message, offset, inner, &mut decompressed);
         if decompressed > record::MAX_EXPANSION_BYTES {
             self.decoded_bytes = self.decoded_bytes.saturating_add(decompressed);
         }
@@ -516,7 +516,7 @@ impl<'f> BatchReader<'f> {
         let inner = self.wrapper_mode();
         let message = legacy_message(self.bytes(batch)?);
         let mut decompressed = 0;
-        let first = legacy::first_offset_metered(message, offset, inner, &mut decompressed);
+        let first = legacy::first_offset(message, offset, inner, &mut decompressed);
         if decompressed > record::MAX_EXPANSION_BYTES {
             self.base_offset_bytes = self.base_offset_bytes.saturating_add(decompressed);
         }

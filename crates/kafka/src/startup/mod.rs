@@ -149,7 +149,6 @@ pub(crate) fn malformed_file_message_args(path: &StorePath, bad: &TextFileError)
         TextFileError::Line(line) | TextFileError::Number(line) => ("malformed", *line),
         TextFileError::Version { .. } => ("version", 1),
         TextFileError::Count { .. } => ("count", 2),
-        TextFileError::Ends => ("cut off", 0),
     };
     let mut facts = facts! { path = path, why = why, line = at };
     if let TextFileError::Count {

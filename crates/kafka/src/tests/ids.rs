@@ -1,7 +1,6 @@
 //! Compares with the real broker which `meta.properties` and `bootstrap.checkpoint` files let a
 //! KRaft node start.
 
-use super::support::sampling::sample;
 use super::support::{assert_none, parallel_map, root};
 use crate::Kafka;
 use crate::open::bootstrap;

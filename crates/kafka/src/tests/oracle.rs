@@ -4,17 +4,15 @@ use super::support;
 use super::support::Recover;
 use super::support::kafka::{Case, KafkaCase, case, cases};
 use super::support::{
-    assert_none, compare, parallel_map, recover_with_state, store_of, store_with_varied_threads,
+    assert_none, compare, parallel_map, recover_with_state, store_with_varied_threads,
 };
 use crate::Kafka;
 use crate::release::Release;
 use crate::rules;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
-use storescope_bytes::store::{Store, StorePath};
 use storescope_model::Outcome;
-use storescope_model::broker::RecoveryOptions;
-use storescope_model::broker::{StartupSimulator, StoreBrowser, StoreDetector};
+use storescope_model::broker::StoreBrowser;
 use storescope_model::result::outcome::EndKind;
 
 /// Compares the state after loading, the bytes of every file, and `afterClose`, which is what a

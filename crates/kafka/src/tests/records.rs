@@ -11,7 +11,7 @@ use std::rc::Rc;
 use storescope_bytes::decode::FieldTree;
 use storescope_bytes::store::{Store, StorePath};
 use storescope_model::Location;
-use storescope_model::broker::{StartupSimulator, StoreBrowser, StoreDetector};
+use storescope_model::broker::StoreBrowser;
 
 struct RecordedGroupRecord {
     label: String,

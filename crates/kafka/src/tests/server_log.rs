@@ -7,7 +7,7 @@ use super::support::kafka_archive::server_logs;
 use super::support::{assert_none, parallel_map, root};
 use crate::Kafka;
 use storescope_model::Fact;
-use storescope_model::broker::{StartupSimulator, StoreBrowser, StoreDetector};
+use storescope_model::broker::StoreDetector;
 use storescope_model::server_log::{LineMatch, compare_server_log};
 
 /// Lines that belong to no step: those of background tasks about deleted files, and those about

@@ -1,19 +1,13 @@
 //! A batch is encoded as the real broker stores it.
 
+use super::support::kafka;
 use super::support::kafka::KafkaCase;
-use super::support::{case_of, kafka, recovery_options, store_of};
 use crate::Kafka;
 use crate::format::batch::{BatchHeader, CODEC_MASK};
 use crate::format::compression::ZstdTrailingBytesHandling;
 use crate::format::record::records;
 use crate::writing::batch;
-use storescope_bytes::decode::Cursor;
-use storescope_bytes::store::{Store, StorePath};
-use storescope_model::Outcome;
-use storescope_model::broker::RecoveryOptions;
-use storescope_model::broker::{StartupSimulator, StoreBrowser, StoreDetector};
-use storescope_model::lab_action::{SimulatedMessageSpec, SimulatedWriteOrFault, WriteStage};
-use storescope_model::result::outcome::EndKind;
+use storescope_model::broker::StoreBrowser;
 
 /// Decodes every uncompressed batch of a real log and encodes it again.
 #[test]
@@ -28,7 +22,7 @@ fn a_batch_is_written_as_the_real_broker_stores_it() {
                     && header
                         .attributes()
                         .is_ok_and(|attributes| attributes & CODEC_MASK == 0);
-                let read = records(bytes, ZstdTrailingBytesHandling::ToTheEnd);
+                let read = records(bytes, ZstdTrailingBytesHandling::ToTheEnd, &mut 0);
                 let is_sound = read.fault.is_none()
                     && header.crc() == Ok(crate::format::batch::computed_crc(bytes));
                 // Compaction leaves offset gaps, and a log append time replaces the times of all

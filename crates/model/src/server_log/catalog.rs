@@ -231,7 +231,6 @@ impl KnownLines {
         self.lines.iter().any(|line| line.is_rule && line.id == id)
     }
 
-    #[cfg(test)]
     pub fn iter(&self) -> impl Iterator<Item = &KnownLine> {
         self.lines.iter()
     }

@@ -103,7 +103,7 @@ impl Fragment {
     }
 
     /// Yields the compact literal texts, which every matching entry contains.
-    pub fn literals(&self) -> impl Iterator<Item = &[u8]> {
+    pub(crate) fn literals(&self) -> impl Iterator<Item = &[u8]> {
         self.pieces.iter().map(|(_, literal)| literal.as_slice())
     }
 

@@ -1,25 +1,14 @@
 //! Of the damaged files in `config/`, the same are loaded as by the real broker.
 
-use super::support::case::{Case, StoreFiles, gunzip};
 use super::support::goldens::put_config;
 use super::support::goldens::{goldens_folder, read_goldens};
-use super::support::{
-    assert_none, case_of, parallel_map, recover, recovery_options, root, store_of,
-};
-use crate::RocketMq;
+use super::support::{assert_none, parallel_map};
 use crate::consumer_offsets::tables::ConfigTables;
-use crate::contents::messages;
 use crate::release::Release;
 use crate::startup::metadata::config;
 use serde_json::Value;
 use std::collections::BTreeMap;
-use std::fs;
-use std::rc::Rc;
 use storescope_bytes::store::{Store, StorePath};
-use storescope_model::Fact;
-use storescope_model::broker::RecoveryOptions;
-use storescope_model::broker::{StartupSimulator, StoreBrowser, StoreDetector};
-use storescope_model::contents::consumer_offsets::{ConsumerOffsets, GroupProgress};
 
 const RELEASES: [&str; 5] = ["4.9.3", "4.9.8", "5.1.4", "5.3.3", "5.5.1"];
 

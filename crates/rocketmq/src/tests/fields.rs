@@ -9,7 +9,7 @@ use storescope_bytes::decode::fields::{FieldTree, Value};
 use storescope_bytes::store::{Store, StorePath};
 use storescope_model::Location;
 use storescope_model::broker::RecoveryOptions;
-use storescope_model::broker::{StartupSimulator, StoreBrowser, StoreDetector};
+use storescope_model::broker::StoreBrowser;
 
 fn tree(store: &Store, asked: &RecoveryOptions, path: &str, at: u64) -> FieldTree {
     RocketMq

@@ -17,7 +17,7 @@ use serde_json::Value as Json;
 use std::collections::{BTreeMap, HashSet};
 use std::ops::Range;
 use storescope_model::Phase;
-use storescope_model::broker::{StartupSimulator, StoreBrowser, StoreDetector};
+use storescope_model::broker::StartupSimulator;
 use storescope_model::replay::map::{LaneKind, StoreMap, StoreStateAtStep};
 use storescope_model::replay::sub_steps::RunOfMessages;
 use storescope_model::replay::trace::{Change, LaneEnd, LaneMove, Step};

@@ -12,7 +12,7 @@ use std::rc::Rc;
 use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
 use storescope_model::Outcome;
 use storescope_model::broker::RecoveryOptions;
-use storescope_model::broker::{StartupSimulator, StoreBrowser, StoreDetector};
+use storescope_model::broker::StoreBrowser;
 
 const SLOT: u64 = 32;
 const SLOTS: u64 = 2 * 7 * 24 * 3600;

@@ -1,17 +1,12 @@
 //! A message is encoded as the real broker stores it.
 
-use super::support::kafka::KafkaCase;
-use super::support::{case_of, kafka, recovery_options, store_of};
+use super::support::{case_of, store_of};
 use crate::RocketMq;
 use crate::format::message::{self, MessageVersion};
 use crate::writing::record;
 use storescope_bytes::decode::Cursor;
-use storescope_bytes::store::{Store, StorePath};
-use storescope_model::Outcome;
 use storescope_model::broker::RecoveryOptions;
-use storescope_model::broker::{StartupSimulator, StoreBrowser, StoreDetector};
-use storescope_model::lab_action::{SimulatedMessageSpec, SimulatedWriteOrFault, WriteStage};
-use storescope_model::result::outcome::EndKind;
+use storescope_model::broker::StoreBrowser;
 
 const RELEASES: [&str; 5] = ["4.9.3", "4.9.8", "5.1.4", "5.3.3", "5.5.1"];
 

@@ -6,9 +6,6 @@ use storescope_bytes::decode::num::{u64_of, usize_of};
 use storescope_bytes::decode::{FieldRow, FieldTree, Value};
 use storescope_language::{Language, numbers};
 
-/// The default number of bytes in a row.
-pub const BYTES_PER_ROW: u64 = 8;
-
 /// One row of a hex dump.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ByteRow {
@@ -28,12 +25,6 @@ pub struct ByteRun {
     pub wrong: bool,
     /// True if all bytes are zero. They are drawn faintly.
     pub zero: bool,
-}
-
-/// Splits `bytes`, which begin at file offset `start`, into rows. The rows are aligned to `start`,
-/// so that a record's fields are in the same columns wherever the record is in its file.
-pub fn rows(start: u64, bytes: &[u8], tree: Option<&FieldTree>) -> Vec<ByteRow> {
-    rows_of_width(BYTES_PER_ROW, start, bytes, tree)
 }
 
 /// Splits `bytes`, which begin at file offset `start`, into rows of `row` bytes.
@@ -222,7 +213,12 @@ mod tests {
 
     #[test]
     fn each_byte_is_linked_to_its_field() {
-        let rows = rows(100, &[0, 0, 0, 12, 0, 0, 0, 1, 0, 0, b'x'], Some(&tree()));
+        let rows = rows_of_width(
+            8,
+            100,
+            &[0, 0, 0, 12, 0, 0, 0, 1, 0, 0, b'x'],
+            Some(&tree()),
+        );
         assert_eq!(rows.len(), 2);
         let fields: Vec<_> = rows
             .iter()

@@ -24,7 +24,7 @@ pub struct ParsedLossFilter {
 }
 
 /// Parses the text of a filter.
-pub fn parse(text: &str) -> ParsedLossFilter {
+pub(crate) fn parse(text: &str) -> ParsedLossFilter {
     let mut parsed = ParsedLossFilter::default();
     let mut of_messages = Vec::new();
     for word in message_filter::split_terms(text) {

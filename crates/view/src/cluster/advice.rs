@@ -97,7 +97,7 @@ fn with_commands(step: DescribedStep, language: Language) -> Sentence {
 }
 
 /// Returns the comparison and its advice as the JSON of `storescope replicas`.
-pub fn json(comparison: &ReplicaComparison) -> serde_json::Value {
+pub(crate) fn json(comparison: &ReplicaComparison) -> serde_json::Value {
     with_words(comparison, Language::English, |words| {
         json_of(words, &words.steps())
     })

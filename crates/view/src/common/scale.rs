@@ -213,47 +213,6 @@ pub(crate) fn to_int(number: f64) -> i64 {
     number as i64
 }
 
-/// The minimum distance between two ticks, in pixels.
-const TICK_SPACE: f64 = 96.0;
-const LONG_NUMBER: i64 = 100_000_000;
-
-/// A labelled point of an axis.
-#[derive(Clone, Debug, PartialEq)]
-pub struct AxisTick {
-    pub x: f64,
-    pub offset: i64,
-}
-
-/// Returns as many axis ticks as fit without overlapping. They are at the start offsets of files,
-/// or at round offsets if few files are visible. Axis breaks get no ticks.
-pub fn ticks(scale: &Scale, starts: &[i64]) -> Vec<AxisTick> {
-    let linear = scale.segments().filter(|segment| !segment.is_break);
-    spaced_ticks(
-        scale,
-        linear.flat_map(|segment| tick_offsets(&segment, starts)),
-    )
-}
-
-fn tick_offsets(segment: &ScaleSegment, starts: &[i64]) -> Vec<i64> {
-    let range = segment.from..=segment.to;
-    let seen = starts.iter().copied().filter(|start| range.contains(start));
-    if seen.clone().count() >= MIN_FILE_TICKS {
-        return seen.collect();
-    }
-    let step = round_step(
-        segment.to.saturating_sub(segment.from),
-        segment.width / TICK_SPACE,
-    );
-    let first = segment.from.div_euclid(step).saturating_mul(step);
-    let round = std::iter::successors(Some(first), |at| at.checked_add(step));
-    let round = round.take_while(|at| *at <= segment.to);
-    round.filter(|at| range.contains(at)).collect()
-}
-
-/// Axis ticks are placed at the start offsets of files only if at least this many are in view.
-/// Otherwise ticks are at round offsets.
-const MIN_FILE_TICKS: usize = 3;
-
 /// Returns an interval of 1, 2 or 5 times a power of ten that divides `length` into about `steps`
 /// parts.
 pub(crate) fn round_step(length: i64, steps: f64) -> i64 {
@@ -268,22 +227,6 @@ pub(crate) fn round_step(length: i64, steps: f64) -> i64 {
         }
         power = power.saturating_mul(10);
     }
-}
-
-fn spaced_ticks(scale: &Scale, offsets: impl Iterator<Item = i64>) -> Vec<AxisTick> {
-    let mut placed: Vec<AxisTick> = Vec::new();
-    for offset in offsets {
-        let x = scale.x(offset);
-        // A long label at the right end is drawn left of its tick instead of centred on it, so it
-        // needs more space.
-        let is_pushed = x > scale.width - TICK_SPACE && offset >= LONG_NUMBER;
-        let space = TICK_SPACE * if is_pushed { 1.5 } else { 1.0 };
-        let free = placed.last().is_none_or(|last| x - last.x >= space);
-        if free && scale.contains(offset) {
-            placed.push(AxisTick { x, offset });
-        }
-    }
-    placed
 }
 
 #[cfg(test)]
@@ -313,26 +256,6 @@ mod tests {
             (0.0, 2.0),
             "an empty log"
         );
-    }
-
-    #[test]
-    fn inside_a_file_ticks_are_round() {
-        let offsets = |from, to| -> Vec<i64> {
-            let ticks = ticks(&Scale::new(from, to, 800.0), &[0, 1 << 30]);
-            ticks.into_iter().map(|tick| tick.offset).collect()
-        };
-        assert_eq!(
-            offsets(1_000_003, 1_000_063),
-            [
-                1_000_010, 1_000_020, 1_000_030, 1_000_040, 1_000_050, 1_000_060
-            ]
-        );
-        assert_eq!(
-            offsets(i64::MAX - 2, i64::MAX),
-            [i64::MAX - 2, i64::MAX - 1, i64::MAX]
-        );
-        assert_eq!(round_step(i64::MAX, 1.0), i64::MAX);
-        assert_eq!(round_step(0, 8.0), 1);
     }
 
     #[test]
@@ -374,20 +297,5 @@ mod tests {
         assert_eq!((scale.x(start), scale.x(end)), (76.0, 776.0));
         assert_eq!(scale.offset(426.0), start + 10_000_000);
         assert_eq!(scale.x(i64::MAX), 852.0);
-        let ticks = ticks(&scale, &[0, 1 << 30, 2 << 30]);
-        assert!(
-            ticks.len() > 2
-                && ticks
-                    .iter()
-                    .all(|tick| (start..=end).contains(&tick.offset))
-        );
-    }
-
-    #[test]
-    fn ticks_do_not_touch() {
-        let starts: Vec<i64> = (0..10_000).collect();
-        let ticks = ticks(&Scale::new(0, 10_000, 800.0), &starts);
-        assert_eq!(ticks.len(), 9);
-        assert_eq!(ticks[0].offset, 0);
     }
 }

@@ -1,8 +1,6 @@
 //! The list of recovery steps: its rows, and the text and colour of each step.
 
 use crate::Tone;
-use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
 use storescope_language::{Language, Sentence, keys, sentence};
 use storescope_model::replay::rule::{Phase, StepKind};
 use storescope_model::{Facts, Outcome, Step, Trace};
@@ -56,16 +54,6 @@ pub(crate) fn row_index_of(rows: &[StepRow], step: u32) -> Option<usize> {
     rows.get(at)?.contains_step(step).then_some(at)
 }
 
-/// Consecutive repetitive steps that the list collapses into one row.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct StepGroup {
-    pub first: u32,
-    pub last: u32,
-    /// True if all steps of the group apply the same recovery rule, and false if a few rules
-    /// alternate.
-    pub is_one_rule: bool,
-}
-
 /// Returns the text key of the short label for a kind of step.
 pub fn kind_key(kind: StepKind) -> &'static str {
     match kind {
@@ -79,27 +67,6 @@ pub fn kind_key(kind: StepKind) -> &'static str {
         StepKind::Hang => keys::KIND_HANG,
         StepKind::Limit => keys::KIND_LIMIT,
     }
-}
-
-/// Returns the rows of the list. `open` holds the first step of each expanded group.
-pub fn rows(trace: &Trace, groups: &[StepGroup], open: &BTreeSet<u32>) -> Vec<StepRow> {
-    let mut rows = Vec::new();
-    let mut groups = groups.iter().peekable();
-    let mut numbers = 1..=trace.steps.last().map_or(0, |step| step.number);
-    while let Some(number) = numbers.next() {
-        if let Some(&StepGroup { first, last, .. }) =
-            groups.next_if(|step_group| step_group.first == number)
-        {
-            let open = open.contains(&first);
-            rows.push(StepRow::Group { first, last, open });
-            if !open {
-                numbers = last.saturating_add(1)..=*numbers.end();
-                continue;
-            }
-        }
-        rows.push(StepRow::Step { number });
-    }
-    rows
 }
 
 /// Returns the step with this number, counting from 1.

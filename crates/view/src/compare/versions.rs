@@ -1,6 +1,6 @@
 //! Groups the versions of a broker by the result of their recovery of one store.
 
-use super::release_chips::format_version_ranges;
+use super::release_groups::format_version_ranges;
 use super::side_by_side::RecoveryComparison;
 use storescope_language::{Language, Sentence, keys};
 use storescope_model::facts;

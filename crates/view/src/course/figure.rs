@@ -174,8 +174,7 @@ pub enum Look {
 }
 
 impl Look {
-    /// What a running broker has only in the page cache, and trusts to reach the disk. Released
-    /// programs match every variant, so this cannot be one.
+    /// What a running broker has only in the page cache, and trusts to reach the disk.
     pub const CACHED: Self = Self::Trusted;
 
     /// Returns the id that style sheets and text keys use.

@@ -149,7 +149,7 @@ impl Prediction {
         })
     }
 
-    pub fn is_right(&self, scene: &Scene) -> bool {
+    pub(crate) fn is_right(&self, scene: &Scene) -> bool {
         usize_of(scene.value(self.control).into()).checked_sub(1) == Some(self.answer)
     }
 }

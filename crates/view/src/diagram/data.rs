@@ -51,7 +51,7 @@ pub(crate) struct TopicOrPartition {
 
 impl TopicOrPartition {
     /// Returns true for a single queue of a topic, which is named `TOPIC/ID`.
-    pub fn is_queue(&self) -> bool {
+    pub(crate) fn is_queue(&self) -> bool {
         self.name.contains('/')
     }
 

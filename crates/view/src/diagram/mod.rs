@@ -164,7 +164,7 @@ pub struct DiagramInput<'s> {
 
 impl DiagramInput<'_> {
     /// Returns a text in the terms of this store's broker.
-    pub fn phrase(&self, key: &str, facts: &Facts) -> String {
+    pub(crate) fn phrase(&self, key: &str, facts: &Facts) -> String {
         let key = broker_specific_text_key(self.outcome, key, self.language);
         self.language.plain(&key, facts)
     }

@@ -67,7 +67,7 @@ pub enum SiteKind {
 
 impl Site {
     /// Returns the site's offset, if it is in `log`.
-    pub fn offset_in(&self, log: &str) -> Option<i64> {
+    pub(crate) fn offset_in(&self, log: &str) -> Option<i64> {
         let (SiteKind::Offset(offset) | SiteKind::EarlierTruncation(offset)) = self.kind else {
             return None;
         };

@@ -40,7 +40,7 @@ const FORKED: Paint = Paint::Loss(LossClass::Unreachable);
 const NOWHERE: Paint = Paint::Loss(LossClass::Destroyed);
 
 /// Draws the copies after a startup, and below them after the repair if one is advised.
-pub fn draw(comparison: &ReplicaComparison, language: Language, width: f64) -> Diagram {
+pub(crate) fn draw(comparison: &ReplicaComparison, language: Language, width: f64) -> Diagram {
     let diagnosis = ClusterDiagnosis::new(comparison);
     let draw = |state| draw_logs(&diagnosis, state, language, width);
     let diagram = if diagnosis.action() == AdvisedAction::Repair {

@@ -236,7 +236,7 @@ impl<'d> DiagramRow<'d> {
     }
 
     /// Returns the entries of the row's queues in `state`. Each range covers those before it.
-    pub fn entry_ranges(
+    pub(crate) fn entry_ranges(
         &self,
         input: &DiagramInput<'_>,
         state: &StoreStateAtStep,

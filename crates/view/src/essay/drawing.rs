@@ -88,7 +88,7 @@ impl<'d> Drawing<'d> {
         self.sentence(keys::ESSAY_VERSION, facts! { version = version })
     }
 
-    pub fn has_row(&self, row: Row) -> bool {
+    pub(crate) fn has_row(&self, row: Row) -> bool {
         self.scene.section.rows.contains(&row)
     }
 

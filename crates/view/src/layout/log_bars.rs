@@ -121,7 +121,7 @@ fn overlapping_ranges(all: &[(i64, i64)], from: i64, to: i64) -> impl Iterator<I
 }
 
 /// Returns the number of bytes in `files` that recovery has not read.
-pub fn unread_bytes(files: &[&FileState], read: &ScanCoverage<'_>) -> i64 {
+pub(crate) fn unread_bytes(files: &[&FileState], read: &ScanCoverage<'_>) -> i64 {
     let unread = |now: &&FileState| {
         let start = now.file.start;
         let wrote = write_position(now);

@@ -15,7 +15,7 @@ use storescope_model::{Location, Outcome, Step, Trace};
 /// does. If the log is damaged, this is the step that stops the scan or truncates the worst
 /// partition. If the log is healthy, this is the end of the scan or the decision not to scan.
 /// Otherwise it is the last step. Steps count from 1, so an empty trace gives 0.
-pub fn deciding_step(outcome: &Outcome) -> u32 {
+pub(crate) fn deciding_step(outcome: &Outcome) -> u32 {
     let steps = &outcome.trace.steps;
     if outcome.end.kind != EndKind::Started
         && let Some(rule) = &outcome.end.rule

@@ -8,8 +8,6 @@ use storescope_language::keys;
 pub enum PageSection {
     /// Recovery: what the broker does, what that costs, and what to do.
     Result,
-    /// A released name for the same section.
-    Timeline,
     /// What is in the files.
     Browse,
     /// Where each consumer group resumes.
@@ -32,14 +30,6 @@ impl View {
 }
 
 impl PageSection {
-    pub const ALL: [Self; 5] = [
-        Self::Result,
-        Self::Timeline,
-        Self::Browse,
-        Self::Consumers,
-        Self::Lab,
-    ];
-
     /// The sections that have a tab, in its order.
     pub const TABS: [Self; 4] = [Self::Result, Self::Browse, Self::Consumers, Self::Lab];
 
@@ -54,9 +44,7 @@ impl PageSection {
     /// Returns the views in the order of their tabs. The views of one screen share a tab.
     pub fn views(self) -> &'static [View] {
         match self {
-            Self::Result | Self::Timeline => {
-                &[View::Result, View::Recovery, View::Plans, View::Check]
-            }
+            Self::Result => &[View::Result, View::Recovery, View::Plans, View::Check],
             Self::Browse => &[
                 View::Files,
                 View::Partitions,
@@ -74,7 +62,7 @@ impl PageSection {
     /// Returns the key of the title.
     pub fn title(self) -> &'static str {
         match self {
-            Self::Result | Self::Timeline => keys::SECTION_RESULT,
+            Self::Result => keys::SECTION_RESULT,
             Self::Browse => keys::SECTION_BROWSE,
             Self::Consumers => keys::NAV_POSITIONS,
             Self::Lab => keys::SECTION_LAB,
@@ -85,7 +73,6 @@ impl PageSection {
     pub fn id(self) -> &'static str {
         match self {
             Self::Result => "result",
-            Self::Timeline => "timeline",
             Self::Browse => "browse",
             Self::Consumers => "consumers",
             Self::Lab => "lab",

@@ -18,7 +18,6 @@ mod messages;
 mod queries;
 
 pub use chunking::{CHUNK_ITEMS, OutcomeChunk};
-pub(crate) use limits::{MAX_PAYLOAD_BYTES, MAX_RECORD_FIELDS};
 pub use messages::{BUILD, CapsuleSummary, Request, Response, StoreSummary, TrailingZeroOffsets};
 pub use queries::{Answer, OutcomeDetail, Question, SearchProgress};
 pub use storescope_model::contents::InspectedBytes;

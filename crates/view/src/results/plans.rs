@@ -117,7 +117,7 @@ pub fn options_with_edits<'e>(
 }
 
 /// Describes each setting with which the plan starts the broker.
-pub fn describe_settings(plan: &Plan, language: Language) -> Vec<Sentence> {
+pub(crate) fn describe_settings(plan: &Plan, language: Language) -> Vec<Sentence> {
     let settings = plan.steps().filter_map(|step| match step {
         Edit::Set { setting, value } => Some(facts! { setting = setting, value = value }),
         _ => None,

@@ -1,4 +1,4 @@
-//! Operates every figure of the essays, and the random exercise. `crates/engine/tests/course/figures.rs` checks
+//! Operates every figure of the essays, and the random exercise. `crates/engine/src/tests/course/figures.rs` checks
 //! the numbers in the captions.
 
 use e2e::{Browser, Page, Result};

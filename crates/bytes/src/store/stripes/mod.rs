@@ -56,7 +56,7 @@ pub trait RecordScanner: Send + Sync {
 }
 
 /// The number of bytes of a record that [`RecordScanner::find_first_record`] may examine.
-pub const HEADER_BYTES: usize = 64;
+pub(crate) const HEADER_BYTES: usize = 64;
 /// The longest record that a worker scans. A worker guesses where records start, so a larger length
 /// may be garbage. The caller's sequential scan handles longer records.
 pub const MAX_RECORD_BYTES: usize = 8 << 20;

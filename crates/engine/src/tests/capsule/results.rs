@@ -1,18 +1,18 @@
 //! A capsule gives the same results as its store, however few of the store's bytes it contains.
 
-use crate::support::advice::bare_evidence;
-use crate::support::case::Case;
-use crate::support::kafka::KafkaCase;
-use crate::support::sampling::sample;
-use crate::support::views::report_options;
-use crate::support::{self, case, cases, kafka, recovery_options, store_of};
+use crate::Analysis;
+use crate::input::{self, OpenedStore};
+use crate::operations;
+use crate::planner::assessment::AssessmentScope;
+use analysed::advice::bare_evidence;
+use analysed::case::Case;
+use analysed::kafka::KafkaCase;
+use analysed::sampling::sample;
+use analysed::views::report_options;
+use analysed::{case, cases, kafka, recovery_options, store_of};
 use serde_json::Value;
 use std::rc::Rc;
 use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
-use storescope_engine::Analysis;
-use storescope_engine::input::{self, OpenedStore};
-use storescope_engine::operations;
-use storescope_engine::planner::assessment::AssessmentScope;
 use storescope_language::Language;
 use storescope_model::Outcome;
 use storescope_model::broker::RecoveryOptions;
@@ -187,19 +187,19 @@ fn first_difference(left: &Value, right: &Value) -> String {
 #[test]
 fn capsules_of_sampled_rocketmq_stores_give_the_same_results() {
     let cases = sample(cases(), 14);
-    let found = support::parallel_map(&cases, |case| {
+    let found = analysed::parallel_map(&cases, |case| {
         difference(store_of(case.store()), &recovery_options(case))
     });
-    support::assert_none(cases.iter().map(|case| case.label()), found);
+    analysed::assert_none(cases.iter().map(|case| case.label()), found);
 }
 
 #[test]
 fn capsules_of_sampled_kafka_stores_give_the_same_results() {
     let cases = sample(kafka::cases(), 40);
-    let found = support::parallel_map(&cases, |case| {
+    let found = analysed::parallel_map(&cases, |case| {
         difference(store_of(case.unpacked.clone()), &case.recovery_options())
     });
-    support::assert_none(cases.iter().map(|case| case.label()), found);
+    analysed::assert_none(cases.iter().map(|case| case.label()), found);
 }
 
 /// The names file restores the real names.
@@ -214,13 +214,13 @@ fn a_redacted_capsule_gives_the_same_results_under_aliases() {
     operations::count_losses(&store.store, &mut truth, &asked, &mut drop, &mut drop).unwrap();
     let mut aliased = truth.outcome.clone();
     Aliases::default().replace_in_outcome(&mut aliased);
-    let again = support::recover(&unnamed.store, &RecoveryOptions::default());
+    let again = analysed::recover(&unnamed.store, &RecoveryOptions::default());
     assert!(again.outcome.files.iter().any(|file| file.goes.is_some()));
     assert_eq!(without_forecast(again.outcome), aliased);
 
     assert!(packed.table_as_json().contains("TopicA"));
     let named = input::open(with_names_file(&packed));
-    let again = support::recover(&named.store, &RecoveryOptions::default());
+    let again = analysed::recover(&named.store, &RecoveryOptions::default());
     assert_eq!(again.outcome.map, truth.outcome.map);
     assert_eq!(without_forecast(again.outcome).files, truth.outcome.files);
 }
@@ -273,7 +273,7 @@ fn a_names_file_is_applied_only_to_its_own_capsule() {
 fn an_unmarked_names_file_is_matched_by_its_aliases() {
     let read = |name: &str| {
         std::fs::read(
-            support::root()
+            analysed::root()
                 .join("tests/cases/released/7fba2fa")
                 .join(name),
         )
@@ -320,7 +320,7 @@ fn a_page_with_a_capsule_in_it_is_taken_for_the_capsule() {
     let table = StorePath::new(&format!("case{}", capsule::NAMES_FILE_SUFFIX));
     dropped.insert(table, Rc::new(packed.table_as_json().into_bytes()));
     let named = input::open(dropped);
-    let again = support::recover(&named.store, &RecoveryOptions::default());
+    let again = analysed::recover(&named.store, &RecoveryOptions::default());
     assert_eq!(without_forecast(again.outcome).files, truth.outcome.files);
 }
 

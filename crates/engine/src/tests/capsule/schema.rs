@@ -1,8 +1,8 @@
 //! The evidence in a capsule has exactly the fields that `evidence-schema.txt` lists.
 
-use crate::support::advice::evidence_of;
-use crate::support::kafka::KafkaCase;
-use crate::support::{self, case, kafka, recovery_options, root, store_of};
+use analysed::advice::evidence_of;
+use analysed::kafka::KafkaCase;
+use analysed::{case, kafka, recovery_options, root, store_of};
 use rmpv::Value;
 use std::collections::BTreeSet;
 use std::fs;
@@ -71,7 +71,7 @@ fn the_stored_fields_equal_the_schema() {
         "crash-last-file-empty",
         "crash-consumer-offset-beyond",
     ];
-    let mut found = support::parallel_map(&rocketmq, |name| {
+    let mut found = analysed::parallel_map(&rocketmq, |name| {
         fields_of(
             &store_of(case(name).store()),
             &recovery_options(&case(name)),

@@ -1,8 +1,8 @@
 //! Solves the exercises with the rules of the essays, and with a naive rule.
 
 use super::scenes::scene;
-use crate::support::parallel_map;
-use storescope_engine::simulation::simulate_figure;
+use crate::simulation::simulate_figure;
+use analysed::parallel_map;
 use storescope_view::course::control::{Control, LEVELS};
 use storescope_view::course::essay::{Essay, Section};
 use storescope_view::course::figure::{Figure, Look};

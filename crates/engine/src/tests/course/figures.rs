@@ -2,13 +2,13 @@
 //! captions with the outcome of the store that its link opens.
 
 use super::scenes::{contents, open_link, scene, scenes, values_of};
-use crate::support::{parallel_map, root};
+use crate::operations;
+use crate::simulation::simulate_figure;
+use analysed::{parallel_map, root};
 use fixtures::sampling::sample;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use storescope_bytes::store::{Store, StorePath};
-use storescope_engine::operations;
-use storescope_engine::simulation::simulate_figure;
 use storescope_language::{Language, sentence};
 use storescope_model::result::losses::{Loss, LossFate};
 use storescope_view::course::control::{Control, clock};

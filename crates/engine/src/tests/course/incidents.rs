@@ -1,8 +1,8 @@
 //! Tests the figures of a full disk, a broadcast client and three replicas.
 
 use super::scenes::{scene, values_of};
+use crate::simulation::simulate_figure;
 use serde_json::{Value, json};
-use storescope_engine::simulation::simulate_figure;
 use storescope_view::course::figure::{DISK_LIMIT, Figure, Look, Stream};
 
 /// Returns a figure, and the values of its last sentence.

@@ -1,16 +1,16 @@
 //! Opens each built-in lesson as the page does, and checks its correct answer against the real
 //! broker's result.
 
-use crate::support::texts::shows_with;
-use crate::support::{case_of, kafka, root, store_of};
+use crate::Analysis;
+use crate::input::{self, OpenedStore};
+use crate::operations;
+use crate::planner::assessment::AssessmentScope;
+use analysed::texts::shows_with;
+use analysed::{case_of, kafka, root, store_of};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use storescope_bytes::store::{Store, StorePath};
-use storescope_engine::Analysis;
-use storescope_engine::input::{self, OpenedStore};
-use storescope_engine::operations;
-use storescope_engine::planner::assessment::AssessmentScope;
 use storescope_language::{Language, sentence};
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::edit;

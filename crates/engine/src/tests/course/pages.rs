@@ -2,9 +2,9 @@
 //!
 //! `RECORD=1` writes them again.
 
-use crate::support::root;
+use crate::simulation::simulate_figure;
+use analysed::root;
 use std::fs;
-use storescope_engine::simulation::simulate_figure;
 use storescope_language::Language;
 use storescope_view::course::essay::{Essay, lesson_order};
 use storescope_view::course::lesson::Lesson;

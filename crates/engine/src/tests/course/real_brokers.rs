@@ -3,15 +3,15 @@
 //! `RECORD=1` runs the harnesses in `tests/brokers` on the stores, and saves their results.
 
 use super::scenes::{contents, open_link, random_scene};
-use crate::support::root;
+use crate::operations;
+use crate::simulation::simulate_figure;
+use analysed::root;
 use fixtures::compare;
 use flate2::{Compression, read::GzDecoder, write::GzEncoder};
 use serde_json::{Value, json};
 use std::fs::{self, File};
 use std::process::Command;
 use storescope_bytes::store::Store;
-use storescope_engine::operations;
-use storescope_engine::simulation::simulate_figure;
 use storescope_model::broker::RecoveryOptions;
 use storescope_view::course::essay::Essay;
 use storescope_view::course::question::Question;

@@ -1,10 +1,9 @@
 //! The page's sample stores behave as their stories say, and each story exists in both languages.
 
-use crate::support::kafka::KafkaCase;
-use crate::support::kafka::Recover;
-use crate::support::{case, kafka, recover, recovery_options, store_of};
+use crate::Analysis;
+use analysed::kafka::Recover;
+use analysed::{case, kafka, recover, recovery_options, store_of};
 use std::collections::BTreeSet;
-use storescope_engine::Analysis;
 use storescope_language::{Language, keys};
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::result::outcome::{EndKind, Outcome};

@@ -1,9 +1,9 @@
 //! The scenes of the essays' figures, and their stores as the Timeline builds them from a link.
 
+use crate::lab::faults::{FaultInjectionResult, apply_actions};
 use serde_json::{Value, json};
 use std::rc::Rc;
 use storescope_bytes::store::{Store, StorePath};
-use storescope_engine::lab::faults::{FaultInjectionResult, apply_actions};
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::edit;
 use storescope_view::course::control::Control;

@@ -1,14 +1,14 @@
 //! Tests input that is not a store, or only part of one. A finding names the file and the problem,
 //! the rest is still shown, and nothing panics.
 
-use crate::support::advice::analysis_of;
-use crate::support::case::StoreFiles;
-use crate::support::texts::shows;
-use crate::support::{case, recovery_options, store_of};
+use crate::input;
+use crate::operations;
+use analysed::advice::analysis_of;
+use analysed::case::StoreFiles;
+use analysed::texts::shows;
+use analysed::{case, recovery_options, store_of};
 use std::rc::Rc;
 use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
-use storescope_engine::input;
-use storescope_engine::operations;
 use storescope_model::Fact;
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::result::outcome::{EndKind, Outcome};

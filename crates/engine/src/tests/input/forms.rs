@@ -1,16 +1,16 @@
 //! Stores, archives and broker logs in the forms in which people bring them. Each gives the result
 //! of the plain form, or names the cause.
 
-use crate::store::archives::{content, input_findings, recovered};
-use crate::support::archives::{entries_of, gz, input_files, tar_of, zip_of, zst};
-use crate::support::case::StoreFiles;
-use crate::support::kafka::KafkaCase;
-use crate::support::kafka::Recover;
-use crate::support::kafka_archive::server_logs;
-use crate::support::{case, kafka, recovery_options, root, store_of};
+use crate::input::{self, OpenedStore};
+use crate::tests::store::archives::{content, input_findings, recovered};
+use analysed::archives::{entries_of, gz, input_files, tar_of, zip_of, zst};
+use analysed::case::StoreFiles;
+use analysed::kafka::KafkaCase;
+use analysed::kafka::Recover;
+use analysed::kafka_archive::server_logs;
+use analysed::{case, kafka, recovery_options, root, store_of};
 use rawzip::CompressionMethod;
 use storescope_bytes::store::StorePath;
-use storescope_engine::input::{self, OpenedStore};
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::server_log::compare_server_log;
 use tar::EntryType;

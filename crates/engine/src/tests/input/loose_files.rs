@@ -1,13 +1,13 @@
 //! Tests that the files of a RocketMQ store find their places under any name, and that the
 //! inventory lists them.
 
-use crate::support::case::StoreFiles;
-use crate::support::{case, case_of, recovery_options, store_of};
+use crate::input;
+use crate::operations;
+use analysed::case::StoreFiles;
+use analysed::{case, case_of, recovery_options, store_of};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 use storescope_bytes::store::{Store, StorePath};
-use storescope_engine::input;
-use storescope_engine::operations;
 use storescope_view::browse::inventory::{Inventory, KindState};
 
 const LOG: &str = "commitlog/00000000000000000000";

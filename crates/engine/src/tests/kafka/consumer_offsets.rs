@@ -1,14 +1,14 @@
 //! Kafka consumers resume where they do with the real group coordinator and a real consumer.
 
-use crate::support::kafka::KafkaCase;
-use crate::support::kafka_archive::Case;
-use crate::support::{self, assert_none, parallel_map, store_of};
+use crate::input;
+use crate::tests::checks::check_without_plans;
+use analysed::kafka::KafkaCase;
+use analysed::kafka_archive::Case;
+use analysed::{assert_none, parallel_map, store_of};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use storescope_bytes::store::{Store, StorePath};
-use storescope_engine::input;
-use storescope_engine::operations;
 use storescope_language::Language;
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::contents::consumer_offsets::{ConsumerOffsets, GroupProgress};
@@ -17,7 +17,7 @@ use storescope_view::results::consumer_offsets::lines;
 
 /// Returns the recorded cases, or newly recorded ones from another directory.
 fn cases() -> Vec<Case> {
-    support::kafka::of_subject("positions")
+    analysed::kafka::of_subject("positions")
 }
 
 /// Returns the options with the settings that the harness gives every topic.
@@ -39,7 +39,7 @@ fn harness_options(case: &Case) -> RecoveryOptions {
 
 fn read_consumer_offsets(case: &Case, asked: &RecoveryOptions) -> ConsumerOffsets {
     let store = store_of(case.unpacked.clone());
-    let started = support::recover(&store, asked);
+    let started = analysed::recover(&store, asked);
     let broker = input::model_for(&store, asked);
     broker.consumer_offsets(&store, &started, asked).unwrap()
 }
@@ -348,9 +348,9 @@ fn a_partition_without_a_topic_id_is_reported_if_the_version_treats_it_as_stray(
         );
         // Recovery and `check` report the same.
         let store = case.store();
-        let started = support::recover(&store, &asked).outcome;
+        let started = analysed::recover(&store, &asked).outcome;
         assert_eq!(started.hazards().any(|told| told.id == id), is_told);
-        let checked = operations::check(&store, &asked, &mut |_| {}).unwrap();
+        let checked = check_without_plans(&store, &asked, &mut |_| {}).unwrap();
         assert_eq!(checked.findings.iter().any(|told| told.id == id), is_told);
     }
 }
@@ -411,7 +411,7 @@ fn traces_of_a_full_disk_are_reported_with_the_files_that_can_be_deleted() {
             used: 100,
             free: 0,
         }));
-        let findings = support::recover(&store, &harness_options(case))
+        let findings = analysed::recover(&store, &harness_options(case))
             .outcome
             .findings;
         let findings = findings.into_iter().filter(|finding| finding.id == id);

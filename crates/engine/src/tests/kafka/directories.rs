@@ -1,17 +1,12 @@
 //! A log directory is recognised without a version, and no damage to it causes a panic.
 
-use crate::support;
-use crate::support::kafka::Recover;
-use crate::support::kafka::{Case, KafkaCase, case, cases};
-use crate::support::{
-    assert_none, compare, parallel_map, recover_with_state, store_of, store_with_varied_threads,
-};
-use serde_json::Value;
-use std::collections::{BTreeMap, BTreeSet};
+use crate::input;
+use crate::operations;
+use crate::tests::checks::check_without_plans;
+use analysed::kafka::Recover;
+use analysed::kafka::{Case, KafkaCase, case, cases};
+use analysed::{assert_none, parallel_map, store_of};
 use storescope_bytes::store::{Store, StorePath};
-use storescope_engine::input;
-use storescope_engine::operations;
-use storescope_model::Outcome;
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::result::outcome::EndKind;
 
@@ -67,7 +62,7 @@ fn assert_consistent(store: &Store, asked: &RecoveryOptions) {
         .unwrap_or_else(|bad| panic!("{bad:?}"))
         .outcome;
     let ledger = &outcome.ledger;
-    assert_eq!(support::sum_of_parts(ledger), ledger.total.bytes);
+    assert_eq!(analysed::sum_of_parts(ledger), ledger.total.bytes);
     outcome.map.at(&outcome.trace, u32::MAX);
     input::model_for(store, asked)
         .check_integrity(store, asked, &outcome, &mut |_| {})
@@ -142,13 +137,13 @@ fn an_unsupported_version_is_refused() {
 /// The clean shutdown marker makes recovery skip verification, but `check` reads everything.
 #[test]
 fn after_a_clean_shutdown_only_check_finds_a_flipped_bit() {
-    for release in support::kafka::RELEASES {
+    for release in analysed::kafka::RELEASES {
         let case = case(release, "clean-corrupt-first");
         let outcome = case.recover();
         assert_eq!(outcome.end.kind, EndKind::Started);
         assert_eq!(outcome.ledger.cut_readable.bytes, 0);
         let checked =
-            operations::check(&case.store(), &case.recovery_options(), &mut |_| {}).unwrap();
+            check_without_plans(&case.store(), &case.recovery_options(), &mut |_| {}).unwrap();
         assert!(
             checked
                 .findings
@@ -162,10 +157,10 @@ fn after_a_clean_shutdown_only_check_finds_a_flipped_bit() {
 
 #[test]
 fn a_directory_stopped_cleanly_has_no_finding_above_info() {
-    for release in support::kafka::RELEASES {
+    for release in analysed::kafka::RELEASES {
         let case = case(release, "clean-shutdown");
         let checked =
-            operations::check(&case.store(), &case.recovery_options(), &mut |_| {}).unwrap();
+            check_without_plans(&case.store(), &case.recovery_options(), &mut |_| {}).unwrap();
         assert_eq!(checked.problem_count(), 0, "{:?}", checked.findings);
         assert!(checked.seen.messages > 300, "{}", checked.seen.messages);
     }

@@ -1,10 +1,10 @@
 //! Reproduces publicly reported Kafka incidents on stores of the real broker, and checks what
 //! storescope reports. `oracle.rs` verifies that these outcomes match the real broker.
 
-use crate::support::kafka::Recover;
-use crate::support::kafka::{Case, KafkaCase, RELEASES, cases};
+use crate::tests::checks::check_without_plans;
+use analysed::kafka::Recover;
+use analysed::kafka::{Case, KafkaCase, RELEASES, cases};
 use std::collections::BTreeSet;
-use storescope_engine::operations;
 use storescope_model::result::outcome::EndKind;
 use storescope_model::{Outcome, Severity};
 
@@ -66,7 +66,7 @@ impl RecoveredCase {
     }
 
     fn finds(&self, id: &str) -> bool {
-        let checked = operations::check(
+        let checked = check_without_plans(
             &self.case.store(),
             &self.case.recovery_options(),
             &mut |_| {},
@@ -205,7 +205,7 @@ fn a_clean_shutdown_marker_keeps_torn_bytes_and_check_reports_them() {
         let start = RecoveredCase::of(release, "clean-torn-tail");
         assert!(start.starts() && start.fired("k.flag-present"), "{release}");
         assert_eq!(start.truncated_bytes(), 0, "{release}");
-        let checked = operations::check(
+        let checked = check_without_plans(
             &start.case.store(),
             &start.case.recovery_options(),
             &mut |_| {},
@@ -279,7 +279,7 @@ fn compaction_gaps_and_an_index_built_later_are_not_damage() {
             .files()
             .keys()
             .any(|path| path.starts_with("compact-0/"));
-        let checked = operations::check(
+        let checked = check_without_plans(
             &start.case.store(),
             &start.case.recovery_options(),
             &mut |_| {},

@@ -1,14 +1,14 @@
 //! Tests the form of Kafka's fillers on generated segments. `cargo xtask live --kind fillers` has
 //! shown which forms real clients accept, and [`assert_portable`] rejects the others.
 
-use crate::support::kafka::dump_of;
-use crate::support::kafka_batch::sealed;
-use crate::support::kafka_batch::{BatchHeaderFields, Record, TRANSACTIONAL, encode_batch};
-use crate::support::plans::{best_and_plain, remedies, steps};
+use crate::operations;
+use analysed::kafka::dump_of;
+use analysed::kafka_batch::sealed;
+use analysed::kafka_batch::{BatchHeaderFields, Record, encode_batch};
+use analysed::plans::{best_and_plain, remedies, steps};
 use serde_json::Value;
 use std::rc::Rc;
 use storescope_bytes::store::{Store, StorePath};
-use storescope_engine::operations;
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::edit;
 use storescope_model::result::plan::Plan;

@@ -1,9 +1,9 @@
 //! The records that storescope lists as lost are those that a real consumer does not receive from
 //! the real Kafka broker.
 
-use crate::support::huge_batches::{batch, huge_record_after_damage, too_large_to_open};
-use crate::support::kafka::{Case, KafkaCase, RELEASES, case, of_release};
-use crate::support::{self, assert_none, parallel_map};
+use analysed::huge_batches::{batch, huge_record_after_damage, too_large_to_open};
+use analysed::kafka::{Case, KafkaCase, RELEASES, case, of_release};
+use analysed::{assert_none, parallel_map};
 use serde_json::Value;
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -27,7 +27,7 @@ fn offsets(ranges: &Value) -> Offsets {
 fn difference(case: &Case, truth: &Value) -> Option<String> {
     let (store, asked) = (case.store(), case.recovery_options());
     let mut listed: BTreeMap<String, Offsets> = BTreeMap::new();
-    for loss in support::losses::lost_messages(&store, &asked) {
+    for loss in analysed::losses::lost_messages(&store, &asked) {
         let name = format!("{}-{}", loss.topic, loss.slot.queue_number());
         listed.entry(name).or_default().insert(loss.slot.offset());
     }
@@ -55,7 +55,7 @@ fn difference(case: &Case, truth: &Value) -> Option<String> {
 fn exactly_the_lost_records_are_listed_and_the_headline_counts_them() {
     let mut cases = Vec::new();
     for release in RELEASES {
-        let path = support::root().join(format!("tests/cases/kafka/losses-{release}.jsonl"));
+        let path = analysed::root().join(format!("tests/cases/kafka/losses-{release}.jsonl"));
         let text = fs::read_to_string(path).unwrap();
         let lines = text
             .lines()
@@ -70,7 +70,7 @@ fn exactly_the_lost_records_are_listed_and_the_headline_counts_them() {
     // partition without a topic id.
     let is_stray = |case: &Case| case.label() == "kafka-4.4.0/topic-id-missing";
     let (_, stray) = cases.remove(cases.iter().position(|(_, case)| is_stray(case)).unwrap());
-    let listed = support::losses::lost_messages(&stray.store(), &stray.recovery_options());
+    let listed = analysed::losses::lost_messages(&stray.store(), &stray.recovery_options());
     assert_eq!(listed.len(), 301);
     let found = parallel_map(&cases, |(truth, case)| difference(case, truth));
     assert_none(cases.iter().map(|(_, case)| case.label()), found);
@@ -85,7 +85,7 @@ fn a_segment_far_after_all_others_implies_no_lost_records() {
     let path = StorePath::new("mix-0/04611686018427387904.log");
     store.insert(path, Rc::new(Vec::new()));
     assert_eq!(
-        support::losses::lost_messages(&store, &case.recovery_options()),
+        analysed::losses::lost_messages(&store, &case.recovery_options()),
         []
     );
 }
@@ -94,9 +94,8 @@ fn a_segment_far_after_all_others_implies_no_lost_records() {
 fn records_in_a_batch_too_large_to_decompress_are_not_counted() {
     let store = store_of(Rc::new(too_large_to_open()));
     let asked = case("3.9.2", "torn-tail").recovery_options();
-    let started = support::recover(&store, &asked);
-    let counted =
-        storescope_engine::operations::losses(&store, &started, &asked, &mut drop, &mut |_| {});
+    let started = analysed::recover(&store, &asked);
+    let counted = crate::operations::losses(&store, &started, &asked, &mut drop, &mut |_| {});
     assert!(counted.is_err(), "{counted:?}");
 }
 
@@ -105,7 +104,7 @@ fn records_in_a_batch_too_large_to_decompress_are_not_counted() {
 fn a_truncated_batch_that_is_too_large_to_decompress_is_intact() {
     let store = store_of(Rc::new(huge_record_after_damage()));
     let asked = case("3.9.2", "torn-tail").recovery_options();
-    let losses = support::losses::lost_messages(&store, &asked);
+    let losses = analysed::losses::lost_messages(&store, &asked);
     let last = losses.last().unwrap();
     assert_eq!((last.slot.offset(), last.readable), (1, true));
 }
@@ -120,7 +119,7 @@ fn records_that_cannot_fit_in_their_batch_are_not_enumerated() {
     let asked = case("3.9.2", "torn-tail").recovery_options();
     for log in [good, bad] {
         let log = Rc::new(ReadAtMost(log, Cell::new(1000)));
-        assert_eq!(support::losses::lost_messages(&store_of(log), &asked), []);
+        assert_eq!(analysed::losses::lost_messages(&store_of(log), &asked), []);
     }
 }
 
@@ -131,7 +130,7 @@ fn thousands_of_batches_after_a_corrupt_one_are_all_listed() {
     let mut log: Vec<u8> = (0..5000).flat_map(at).collect();
     log[10 * one.len() + 30] ^= 1;
     let asked = case("3.9.2", "torn-tail").recovery_options();
-    let lost = support::losses::lost_messages(&store_of(Rc::new(log)), &asked);
+    let lost = analysed::losses::lost_messages(&store_of(Rc::new(log)), &asked);
     let named = lost.iter().map(|loss| {
         (
             loss.slot.offset() as usize,
@@ -178,8 +177,7 @@ fn legacy_wrappers_that_expand_very_much_exhaust_the_budget() {
     let at = |offset: i64| [&offset.to_be_bytes(), fields.as_flattened(), &body].concat();
     let store = store_of(Rc::new(Vec::from_iter((0..200).flat_map(at))));
     let asked = case("2.8.2", "torn-tail").recovery_options();
-    let started = support::recover(&store, &asked);
-    let counted =
-        storescope_engine::operations::losses(&store, &started, &asked, &mut drop, &mut |_| {});
+    let started = analysed::recover(&store, &asked);
+    let counted = crate::operations::losses(&store, &started, &asked, &mut drop, &mut |_| {});
     assert!(counted.is_err(), "{counted:?}");
 }

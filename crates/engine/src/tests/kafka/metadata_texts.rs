@@ -1,11 +1,12 @@
 //! Every step on a KRaft metadata log has complete texts.
 
-use crate::support::kafka::{KafkaCase, of_subject};
-use crate::support::{parallel_map, recover};
+use analysed::advice;
+use analysed::kafka::{KafkaCase, of_subject};
+use analysed::{parallel_map, recover};
 use storescope_language::Language;
 use storescope_model::broker::RecoveryOptions;
 use storescope_view::common::steps;
-use storescope_view::{advice, text};
+use storescope_view::text;
 
 #[test]
 fn no_sentence_about_a_metadata_log_has_an_empty_slot() {

@@ -7,6 +7,7 @@ mod fillers;
 mod losses;
 mod metadata_texts;
 mod partial;
+mod plans;
 mod retention;
 mod shortcuts;
 mod views;

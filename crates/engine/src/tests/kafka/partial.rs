@@ -1,10 +1,10 @@
 //! If only the last segments of each partition are provided, the verdict matches the complete
 //! directory's or names the missing files.
 
-use crate::support::case::StoreFiles;
-use crate::support::kafka::{Case, KafkaCase, case, cases};
-use crate::support::sampling::sample;
-use crate::support::{assert_none, parallel_map, recover, store_of};
+use analysed::case::StoreFiles;
+use analysed::kafka::{Case, KafkaCase, case, cases};
+use analysed::sampling::sample;
+use analysed::{assert_none, parallel_map, recover, store_of};
 use std::collections::BTreeMap;
 use storescope_language::Language;
 use storescope_model::{Fact, Finding, Outcome};

@@ -1,8 +1,8 @@
 //! After a late startup, retention deletes the same segments and expires the same producers as in
 //! the real Kafka broker.
 
-use crate::support::kafka_archive::{Case, STARTUP_TIME_MS};
-use crate::support::{self, assert_none, parallel_map};
+use analysed::kafka_archive::{Case, STARTUP_TIME_MS};
+use analysed::{assert_none, parallel_map};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -11,7 +11,7 @@ use storescope_model::Severity;
 use storescope_model::broker::RecoveryOptions;
 
 fn cases() -> Vec<Case> {
-    support::kafka::of_subject("retention")
+    analysed::kafka::of_subject("retention")
 }
 
 /// The harness's clock stands still while it writes the files of a case.
@@ -71,7 +71,7 @@ fn deleted_segments_and_expired_producers_match_the_real_broker() {
 }
 
 fn differences(case: &Case) -> Option<String> {
-    let recovered = support::recover_with_state(&store(case), &harness_options(case));
+    let recovered = analysed::recover_with_state(&store(case), &harness_options(case));
     let outcome = &recovered.outcome;
     if case.golden["result"] != "ok" {
         return outcome.end.is_loaded().then(|| "it starts".to_owned());
@@ -114,7 +114,7 @@ fn differences(case: &Case) -> Option<String> {
 /// which topics are compacted.
 #[test]
 fn a_topic_in_the_cleaner_checkpoint_is_not_reported_as_deleted() {
-    let case = support::kafka_archive::named(support::root(), "3.9.2", "clean-shutdown");
+    let case = analysed::kafka_archive::named(analysed::root(), "3.9.2", "clean-shutdown");
     let goes = |compacted: bool| {
         let mut unpacked = case.unpacked.clone();
         if compacted {
@@ -127,7 +127,7 @@ fn a_topic_in_the_cleaner_checkpoint_is_not_reported_as_deleted() {
             at: Some(WRITTEN + 8 * 24 * 3_600_000),
             ..RecoveryOptions::default()
         };
-        let outcome = support::recover(&support::store_of(unpacked), &asked).outcome;
+        let outcome = analysed::recover(&analysed::store_of(unpacked), &asked).outcome;
         let mut going = outcome.files.iter().filter(|file| file.goes.is_some());
         going.any(|file| file.path.as_str().starts_with("mix-0/"))
     };
@@ -138,14 +138,14 @@ fn a_topic_in_the_cleaner_checkpoint_is_not_reported_as_deleted() {
 /// needs no warning.
 #[test]
 fn restoring_an_old_directory_gives_a_retention_warning() {
-    let case = support::kafka_archive::named(support::root(), "3.9.2", "clean-shutdown");
+    let case = analysed::kafka_archive::named(analysed::root(), "3.9.2", "clean-shutdown");
     let told = |hours: i64| {
         let asked = RecoveryOptions {
             release: Some("kafka-3.9.2".to_owned()),
             at: Some(WRITTEN + hours * 3_600_000),
             ..RecoveryOptions::default()
         };
-        let recovered = support::recover(&support::store_of(case.unpacked.clone()), &asked);
+        let recovered = analysed::recover(&analysed::store_of(case.unpacked.clone()), &asked);
         let mut findings = recovered.outcome.findings.into_iter();
         findings.find(|finding| finding.id == "k-retention")
     };
@@ -158,8 +158,8 @@ fn restoring_an_old_directory_gives_a_retention_warning() {
 /// Retention never deletes an empty active segment, but the partition still loses every record.
 #[test]
 fn an_empty_active_segment_does_not_hide_the_retention_warning() {
-    let case = support::kafka_archive::named(support::root(), "3.9.2", "clean-shutdown");
-    let mut store = support::store_of(case.unpacked);
+    let case = analysed::kafka_archive::named(analysed::root(), "3.9.2", "clean-shutdown");
+    let mut store = analysed::store_of(case.unpacked);
     let segments = store
         .files()
         .filter(|(path, _)| path.name().ends_with(".log"));
@@ -175,7 +175,7 @@ fn an_empty_active_segment_does_not_hide_the_retention_warning() {
         at: Some(WRITTEN + 8 * 24 * 3_600_000),
         ..RecoveryOptions::default()
     };
-    let findings = support::recover(&store, &options).outcome.findings;
+    let findings = analysed::recover(&store, &options).outcome.findings;
     let retention = findings.iter().find(|finding| finding.id == "k-retention");
     assert_eq!(retention.unwrap().severity, Severity::Warning);
 }
@@ -187,15 +187,15 @@ fn retention_is_lifted_with_a_setting_that_the_version_accepts() {
         ("0.8.2.2", "log.retention.minutes=2147483647"),
         ("3.9.2", "log.retention.ms=-1"),
     ] {
-        let case = support::kafka_archive::named(support::root(), release, "clean-shutdown");
+        let case = analysed::kafka_archive::named(analysed::root(), release, "clean-shutdown");
         let options = RecoveryOptions {
             at: Some(2 * WRITTEN),
             ..harness_options(&case)
         };
-        let (_, plan) = support::plans::best_and_plain(&store(&case), &options);
+        let (_, plan) = analysed::plans::best_and_plain(&store(&case), &options);
         let (key, value) = &plan.retention[0];
         assert_eq!(format!("{key}={value}"), setting);
-        let findings = support::recover_with_state(&store(&case), &options)
+        let findings = analysed::recover_with_state(&store(&case), &options)
             .outcome
             .findings;
         let finding = findings.iter().find(|it| it.id == "k-retention").unwrap();

@@ -1,8 +1,9 @@
 //! Resuming a saved recovery and skipping verified batches give the same results as reading every
 //! batch.
 
-use crate::support::kafka_batch::{BatchHeaderFields, Record, TRANSACTIONAL, encode_batch};
-use crate::support::{self, losses::lost_messages};
+use crate::input;
+use analysed::kafka_batch::{BatchHeaderFields, Record, TRANSACTIONAL, encode_batch};
+use analysed::losses::lost_messages;
 use serde_json::{Value, json};
 use std::cell::Cell;
 use std::collections::BTreeMap;
@@ -10,7 +11,6 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 use storescope_bytes::store::overlay::Overlay;
 use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
-use storescope_engine::input;
 use storescope_model::broker::RecoveryOptions;
 
 const SEGMENT: &str = "orders-0/00000000000000000000.log";
@@ -61,7 +61,7 @@ fn options(release: &str, index_interval: u32) -> RecoveryOptions {
 }
 
 fn proved_releases() -> BTreeSet<&'static str> {
-    let cases = support::kafka::cases().into_iter();
+    let cases = analysed::kafka::cases().into_iter();
     cases.map(|case| case.release.as_str()).collect()
 }
 
@@ -85,7 +85,7 @@ fn fresh_copy(store: &Store) -> Store {
 
 fn assert_same_as_fresh_copy(store: &Store, options: &RecoveryOptions) {
     let [left, right] = [store, &fresh_copy(store)].map(|store| {
-        let recovery = support::recover_with_state(store, options);
+        let recovery = analysed::recover_with_state(store, options);
         let outcome: Value = json!(recovery.outcome);
         let files = recovery
             .stages
@@ -162,7 +162,7 @@ fn a_second_recovery_records_the_same_steps_without_reading_the_segment() {
     let batches = Vec::from_iter((0..BATCHES).map(|number| batch(number, 0, 14_000)));
     let file = Rc::new(CountingFile(batches.concat(), Cell::new(0)));
     let store = store_of(file.clone());
-    let recover = || json!(support::recover(&store, &options("3.9.2", 1)).outcome);
+    let recover = || json!(analysed::recover(&store, &options("3.9.2", 1)).outcome);
     let first = recover();
     let first_read = file.1.take();
     assert_eq!(recover(), first);

@@ -1,17 +1,17 @@
 //! The views of a Kafka directory list the same records and filter matches as the real broker's
 //! dump.
 
-use crate::support::kafka::Recover;
-use crate::support::kafka::{Case, KafkaCase, case, cases, representative_cases};
-use crate::support::{assert_none, parallel_map};
+use crate::input;
+use crate::operations::message_search::MessageSearch;
+use crate::tests::checks::check_without_plans;
+use analysed::kafka::Recover;
+use analysed::kafka::{Case, KafkaCase, case, cases, representative_cases};
+use analysed::{assert_none, parallel_map};
 use serde_json::Value;
 use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
-use storescope_engine::input;
-use storescope_engine::operations;
-use storescope_engine::operations::message_search::MessageSearch;
 use storescope_model::Location;
 use storescope_model::broker::{BrowseContext, RecoveryOptions};
 use storescope_model::contents::filter::{Filter, RowCategory, TextPattern};
@@ -451,7 +451,7 @@ fn wrong_entries_are_those_that_a_check_finds() {
     let cases = cases();
     let marked = parallel_map(&cases, |case| {
         let checked =
-            operations::check(&case.store(), &case.recovery_options(), &mut |_| {}).unwrap();
+            check_without_plans(&case.store(), &case.recovery_options(), &mut |_| {}).unwrap();
         let findings = checked.findings.into_iter();
         let of_check: BTreeSet<_> = findings
             .filter(|finding| finding.id == "k-index-entry")

@@ -1,16 +1,15 @@
 //! Compares one store under several versions, settings or edits, and the logs of two stores.
 
-use crate::support;
-use crate::support::advice::assessed;
-use crate::support::kafka::KafkaCase;
-use crate::support::kafka::Recover;
-use crate::support::{case, kafka, recovery_options, store_of};
+use crate::analysis::compare_scenario;
+use crate::cluster::logs;
+use crate::input;
+use crate::lab;
+use analysed::advice::assessed;
+use analysed::kafka::KafkaCase;
+use analysed::kafka::Recover;
+use analysed::{case, kafka, recovery_options, store_of};
 use std::rc::Rc;
 use storescope_bytes::store::{Store, StorePath};
-use storescope_engine::analysis::compare_scenario;
-use storescope_engine::cluster::logs;
-use storescope_engine::input;
-use storescope_engine::lab;
 use storescope_model::Outcome;
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::edit::Edit;
@@ -94,7 +93,7 @@ fn an_upgrade_may_start_with_every_later_version() {
             all
         );
     }
-    let later = support::case_of("5.3.3", "clean-lag");
+    let later = analysed::case_of("5.3.3", "clean-lag");
     let store = store_of(later.store());
     let later =
         input::model_for(&store, &RecoveryOptions::default()).releases_that_can_start(&store);
@@ -133,15 +132,18 @@ fn the_summary_of_another_version_keeps_its_verdict_and_omits_its_lists() {
 #[test]
 fn a_comparison_reports_progress_while_it_counts_the_losses() {
     // Progress is reported every 8 MiB, and this log has 12.
-    let files = support::incidents::site("rocketmq-full-disk-unread");
-    let node = files.open();
+    let archive =
+        analysed::root().join("tests/cases/advice/problems/rocketmq-full-disk-unread.tar.zst");
+    let node = crate::Analysis::open(archive, &RecoveryOptions::default()).unwrap();
     let (store, asked) = (node.store(), node.options());
     let what_if = WhatIf::with_release(asked, "rocketmq-4.7.1".to_owned());
     let baseline = under(store, asked, "rocketmq-4.6.0");
     let (mut of_recovery, mut of_comparison) = (0, 0);
-    what_if.recover(store, &mut |_| of_recovery += 1).unwrap();
+    lab::recover(&what_if, store, &mut |_| of_recovery += 1).unwrap();
     let count = &mut |_| of_comparison += 1;
-    let compared = what_if.compare(store, &baseline, count).unwrap().outcome;
+    let compared = compare_scenario(&what_if, store, &baseline, count)
+        .unwrap()
+        .outcome;
     assert!(compared.losses.is_some(), "{:?}", compared.end);
     assert!(of_comparison > of_recovery, "{of_comparison} reports");
 }
@@ -203,7 +205,7 @@ fn without_the_shutdown_marker_a_directory_is_checked_from_the_recovery_point_on
                 asked: case.recovery_options(),
                 edits,
             };
-            what_if.recover(&clean, &mut |_| {}).unwrap().outcome
+            lab::recover(&what_if, &clean, &mut |_| {}).unwrap().outcome
         };
         let cut = |outcome: &Outcome| {
             outcome.ledger.cut_readable.bytes + outcome.ledger.cut_unreadable.bytes

@@ -1,14 +1,14 @@
 //! Tests the crash lab: sequences of edits with undo and redo, and simulated power failures.
 
-use crate::support::damage::SeededRng;
-use crate::support::kafka::KafkaCase;
-use crate::support::{case, kafka, recover, recovery_options, store_of};
+use crate::input;
+use crate::lab::SimulationError;
+use crate::operations;
+use analysed::damage::SeededRng;
+use analysed::kafka::KafkaCase;
+use analysed::{case, kafka, recover, recovery_options, store_of};
 use std::rc::Rc;
 use storescope_bytes::decode::num::{u64_of, usize_of};
 use storescope_bytes::store::{Store, StorePath};
-use storescope_engine::input;
-use storescope_engine::lab::SimulationError;
-use storescope_engine::operations;
 use storescope_language::Language;
 use storescope_model::broker::{RecordKind, RecoveryOptions};
 use storescope_model::lab_action::{PAGE, PowerLossRisk, SimulatedWriteOrFault, SurvivingPages};
@@ -393,5 +393,5 @@ fn after(
     asked: &RecoveryOptions,
     actions: &[SimulatedWriteOrFault],
 ) -> Result<Store, SimulationError> {
-    storescope_engine::lab::faults::apply_actions(store, asked, actions).map(|left| left.store)
+    crate::lab::faults::apply_actions(store, asked, actions).map(|left| left.store)
 }

@@ -1,14 +1,14 @@
 //! Compares the crash lab's power failures with recordings of real brokers: their files in the page
 //! cache, and the flushed length of each. `tests/brokers/power.sh` makes the recordings.
 
-use crate::support::kafka_archive::{self, Case};
-use crate::support::{assert_none, parallel_map, root, store_of};
+use crate::input;
+use crate::lab::faults::apply_actions;
+use crate::operations;
+use analysed::kafka_archive::{self, Case};
+use analysed::{assert_none, parallel_map, root, store_of};
 use std::collections::BTreeMap;
 use storescope_bytes::decode::num::usize_of;
 use storescope_bytes::store::{ReadAt, Store, StorePath};
-use storescope_engine::input;
-use storescope_engine::lab::faults::apply_actions;
-use storescope_engine::operations;
 use storescope_model::Outcome;
 use storescope_model::broker::{LogRecordSpan, RecordKind, RecoveryOptions};
 use storescope_model::lab_action::{SimulatedWriteOrFault, SurvivingPages};

@@ -1,13 +1,12 @@
 //! The crash lab's simulated broker writes the same bytes as the real brokers, and its stores can
 //! be recovered.
 
-use crate::support::kafka::KafkaCase;
-use crate::support::{case_of, kafka, recovery_options, store_of};
-use storescope_bytes::decode::Cursor;
+use crate::input;
+use crate::lab::{SimulationError, faults};
+use crate::operations;
+use analysed::kafka::KafkaCase;
+use analysed::{case_of, kafka, recovery_options, store_of};
 use storescope_bytes::store::{Store, StorePath};
-use storescope_engine::input;
-use storescope_engine::lab::{SimulationError, faults};
-use storescope_engine::operations;
 use storescope_model::Outcome;
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::lab_action::{SimulatedMessageSpec, SimulatedWriteOrFault, WriteStage};

@@ -3,13 +3,13 @@
 
 mod targets;
 
-use crate::store::archives::content;
-use crate::support::advice::analysis_of;
-use crate::support::archives::{entries_of, gz, tar_of, zip_of};
-use crate::support::case::{entries, unpack};
-use crate::support::damage::SeededRng;
-use crate::support::kafka::KafkaCase;
-use crate::support::{case, kafka, root, store_of};
+use crate::tests::store::archives::content;
+use analysed::advice::analysis_of;
+use analysed::archives::{entries_of, gz, tar_of, zip_of};
+use analysed::case::{entries, unpack};
+use analysed::damage::SeededRng;
+use analysed::kafka::KafkaCase;
+use analysed::{case, kafka, root, store_of};
 use rawzip::CompressionMethod;
 use std::path::Path;
 use std::rc::Rc;

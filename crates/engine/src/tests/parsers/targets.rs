@@ -4,11 +4,14 @@
 //! No input may cause a panic, an endless loop or a huge allocation. A parser of several files gets
 //! them as a plain tar, which has no checksum over its data.
 
+#[cfg(test)]
+use crate as storescope_engine;
 use std::rc::Rc;
 use storescope_bytes::store::archive::{self, Limits};
 use storescope_bytes::store::{Store, StorePath};
+use storescope_engine::Analysis;
 use storescope_engine::input;
-use storescope_engine::operations;
+use storescope_engine::input::OpenedStore;
 use storescope_model::broker::RecoveryOptions;
 use storescope_rocksdb::write_ahead::WalRecoveryMode;
 use storescope_rocksdb::{Database, OpenOptions};
@@ -99,9 +102,14 @@ fn analyse_files(files: &[(&str, &[u8])]) {
     analyse(&store);
 }
 
-/// `check` includes a recovery and the search for losses.
 fn analyse(store: &Store) {
     let asked = RecoveryOptions::default();
-    let _ = operations::check(store, &asked, &mut |_| {});
-    let _ = input::model_for(store, &asked).dump_log_as_json(store, &asked, &mut |_| {});
+    let opened = OpenedStore::new(store.clone(), Vec::new());
+    let analysis = Analysis::new(opened, &asked, Default::default());
+    let broker = input::model_for(store, &asked);
+    if let Ok(started) = analysis.startup(&mut drop) {
+        let _ = broker.check_integrity(store, &asked, &started.outcome, &mut drop);
+    }
+    let _ = analysis.losses(&mut drop, &mut drop);
+    let _ = broker.dump_log_as_json(store, &asked, &mut drop);
 }

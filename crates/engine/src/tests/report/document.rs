@@ -1,27 +1,25 @@
 //! A report agrees with the outcome, contains no user data unless requested, and is safe to open.
 
-use crate::support;
-use crate::support::advice::bare_evidence;
-use crate::support::advice::evidence_of;
-use crate::support::case::Case;
-use crate::support::kafka::KafkaCase;
-use crate::support::kafka::Recover;
-use crate::support::sampling::sample;
-use crate::support::texts::shows_with;
-use crate::support::views::report_options;
-use crate::support::{case, cases, recover, recovery_options, store_of};
+use crate::input;
+use analysed::advice::bare_evidence;
+use analysed::advice::evidence_of;
+use analysed::case::Case;
+use analysed::kafka::KafkaCase;
+use analysed::kafka::Recover;
+use analysed::sampling::sample;
+use analysed::texts::shows_with;
+use analysed::views::report_options;
+use analysed::{case, cases, recover, recovery_options, store_of};
 use sha2::{Digest, Sha256};
 use std::collections::BTreeSet;
 use std::rc::Rc;
 use storescope_bytes::store::{Store, StorePath};
-use storescope_engine::input;
 use storescope_language::Language;
 use storescope_model::Outcome;
 use storescope_model::evidence::Evidence;
 use storescope_model::evidence::inputs::{self, InputFile};
 use storescope_model::facts;
 use storescope_model::replay::reserved_names;
-use storescope_view::report::consequences::AuthorNotes;
 use storescope_view::report::{Format, ReportOptions, report};
 
 const FORMATS: [Format; 3] = [Format::Html, Format::Markdown, Format::Json];
@@ -160,7 +158,7 @@ fn nothing_of_any_message_is_in_a_report() {
         .into_iter()
         .filter(|case| case.dump().is_some())
         .collect();
-    let checked = support::parallel_map(&with_messages, |case| {
+    let checked = analysed::parallel_map(&with_messages, |case| {
         let (mut secrets, mut topics) = (BTreeSet::new(), BTreeSet::new());
         for line in case.dump().unwrap() {
             topics.extend(line["topic"].as_str().map(str::to_owned));
@@ -214,9 +212,9 @@ fn no_partition_is_named_in_a_report() {
         "__share_group_state-",
         "__transaction_state-",
     ];
-    let mut all = support::kafka::cases();
+    let mut all = analysed::kafka::cases();
     all.retain(|case| case.release == "3.9.2");
-    let checked = support::parallel_map(&all, |case| {
+    let checked = analysed::parallel_map(&all, |case| {
         let store = case.store();
         let outcome = case.recover();
         // A topic name with a partition number cannot occur in a report by chance.

@@ -1,15 +1,15 @@
 //! What the page saves: every export of an edited store says so at the top, and a report can be
 //! saved with or without names.
 
-use crate::support::texts::shows_with;
-use crate::support::views::report_options;
-use crate::support::{case, recovery_options, store_of};
+use crate::input;
+use crate::worker::RequestHandler;
+use crate::worker::WorkerHost;
+use analysed::texts::shows_with;
+use analysed::views::report_options;
+use analysed::{case, recovery_options, store_of};
 use std::cell::RefCell;
 use std::rc::Rc;
 use storescope_bytes::store::{Store, StorePath};
-use storescope_engine::input;
-use storescope_engine::worker::RequestHandler;
-use storescope_engine::worker::WorkerHost;
 use storescope_language::Language;
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::edit::Edit;

@@ -3,13 +3,16 @@
 //! report format for the secrets: as text, in common encodings, and as checksums, from which a
 //! short text is easy to guess.
 
-use crate::capsule::results as capsule;
-use crate::support::case::StoreFiles;
-use crate::support::kafka::KafkaCase;
-use crate::support::kafka::Recover;
-use crate::support::sampling::sample;
-use crate::support::views::report_options;
-use crate::support::{self, cases, recovery_options};
+use crate::Analysis;
+use crate::input;
+use crate::planner::assessment::AssessmentScope;
+use crate::tests::capsule::results as capsule;
+use analysed::case::StoreFiles;
+use analysed::kafka::KafkaCase;
+use analysed::kafka::Recover;
+use analysed::sampling::sample;
+use analysed::views::report_options;
+use analysed::{cases, recovery_options};
 use base64::Engine;
 use base64::engine::general_purpose::{STANDARD_NO_PAD, URL_SAFE_NO_PAD};
 use md5::Md5;
@@ -18,9 +21,6 @@ use sha2::{Digest, Sha256};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::rc::Rc;
 use storescope_bytes::store::{Store, StorePath};
-use storescope_engine::Analysis;
-use storescope_engine::input;
-use storescope_engine::planner::assessment::AssessmentScope;
 use storescope_language::Language;
 use storescope_model::Fact;
 use storescope_model::broker::RecoveryOptions;
@@ -301,7 +301,7 @@ fn edit_properties(
 }
 
 fn edited_rocketmq(
-    case: &support::case::Case,
+    case: &analysed::case::Case,
     seed: u64,
 ) -> (StoreFiles, String, RecoveryOptions, Secrets) {
     let mut secrets = Secrets::new(seed);
@@ -398,7 +398,7 @@ fn plant_names(files: &mut BTreeMap<String, Vec<u8>>, secrets: &mut Secrets) {
 #[test]
 fn reports_of_sampled_rocketmq_stores_reveal_no_secret() {
     let cases: Vec<_> = sample(cases(), 23).into_iter().zip(1u64..).collect();
-    let told = support::parallel_map(&cases, |(case, seed)| {
+    let told = analysed::parallel_map(&cases, |(case, seed)| {
         let (store, name, asked, secrets) = edited_rocketmq(case, *seed);
         let text = all_reports(store, &name, &asked);
         text.map(|text| {
@@ -443,7 +443,7 @@ fn edit_batches(log: &mut [u8], secrets: &mut Secrets) {
 }
 
 fn edited_kafka(
-    case: &support::kafka::Case,
+    case: &analysed::kafka::Case,
     seed: u64,
 ) -> (StoreFiles, String, RecoveryOptions, Secrets) {
     let mut secrets = Secrets::new(seed);
@@ -500,11 +500,11 @@ fn edited_kafka(
 
 #[test]
 fn reports_of_sampled_kafka_directories_reveal_no_secret() {
-    let cases: Vec<_> = sample(support::kafka::cases(), 7)
+    let cases: Vec<_> = sample(analysed::kafka::cases(), 7)
         .into_iter()
         .zip(1u64..)
         .collect();
-    let told = support::parallel_map(&cases, |(case, seed)| {
+    let told = analysed::parallel_map(&cases, |(case, seed)| {
         let (store, name, asked, secrets) = edited_kafka(case, *seed);
         let text = all_reports(store, &name, &asked);
         text.map(|text| {
@@ -543,7 +543,7 @@ fn assert_none_revealed(found: Vec<Option<(usize, String, Vec<String>)>>, least:
 #[test]
 fn no_report_reveals_the_checksum_of_a_batch() {
     for release in ["0.8.2.2", "3.9.2"] {
-        let case = support::kafka::case(release, "crc-flip-first");
+        let case = analysed::kafka::case(release, "crc-flip-first");
         let outcome = case.recover();
         let steps = outcome.trace.steps.iter();
         let sums: BTreeSet<i64> = steps

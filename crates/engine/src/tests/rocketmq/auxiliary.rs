@@ -1,16 +1,15 @@
 //! Auxiliary RocketMQ stores that storescope does not simulate are reported, and the verdict claims
 //! nothing about them.
 
-use crate::support;
-use crate::support::advice::outcome_lines;
-use crate::support::case::{Case, LayoutCase, StoreFiles};
-use crate::support::checks::{self, assert_found, kinds};
-use crate::support::{auxiliary, case, recovery_options, store_of};
+use crate::input;
+use crate::operations;
+use crate::tests::checks::{self, assert_found, kinds};
+use analysed::advice::outcome_lines;
+use analysed::case::{Case, LayoutCase, StoreFiles};
+use analysed::{auxiliary, case, recovery_options, store_of};
 use std::collections::BTreeSet;
 use storescope_bytes::decode::fields::{FieldTree, Value};
 use storescope_bytes::store::StorePath;
-use storescope_engine::input;
-use storescope_engine::operations;
 use storescope_language::Language;
 use storescope_language::keys;
 use storescope_model::Fact;
@@ -233,7 +232,7 @@ fn a_setting_that_is_off_limits_nothing() {
 
 /// Opens and recovers a store that the real 5.5.1 broker wrote in an alternative layout.
 fn form(kind: &str, change: impl FnOnce(&mut StoreFiles)) -> (LayoutCase, Outcome) {
-    let form = Case::form(support::root(), kind);
+    let form = Case::form(analysed::root(), kind);
     let mut store = form.store.clone();
     change(&mut store);
     let asked = RecoveryOptions {

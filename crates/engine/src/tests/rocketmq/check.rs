@@ -1,11 +1,10 @@
 //! `check` finds each kind of damage at its exact bytes, and finds nothing in an untouched store of
 //! the real broker.
 
-use crate::support;
-use crate::support::case::StoreFiles;
-use crate::support::checks::*;
-use crate::support::texts::shows_with;
-use crate::support::{auxiliary, case, case_of, cases, recovery_options};
+use crate::tests::checks::*;
+use analysed::case::StoreFiles;
+use analysed::texts::shows_with;
+use analysed::{auxiliary, case, case_of, cases, recovery_options};
 use std::collections::BTreeSet;
 use storescope_model::Severity;
 use storescope_model::facts;
@@ -517,7 +516,7 @@ fn a_long_list_ends_and_says_so() {
 #[test]
 fn every_case_is_checked_to_the_end() {
     let all = cases();
-    let results = support::parallel_map(&all, |case| {
+    let results = analysed::parallel_map(&all, |case| {
         let store = case.store();
         let sizes: std::collections::BTreeMap<String, u64> = store
             .files

@@ -2,13 +2,13 @@
 //! version. The stores have four log files of 8192 bytes, and 179 messages of 172 bytes in one
 //! queue; see `FieldStores.java`. `oracle.rs` verifies that these outcomes match the real broker.
 
-use crate::support::case::Case;
-use crate::support::{cases, recover, recovery_options, store_of};
+use crate::input;
+use crate::tests::checks::check_without_plans;
+use analysed::case::Case;
+use analysed::{cases, recover, recovery_options, store_of};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use storescope_bytes::store::Store;
-use storescope_engine::input;
-use storescope_engine::operations;
 use storescope_model::Fact;
 use storescope_model::broker::BrowseContext;
 use storescope_model::contents::filter::{Filter, TextPattern};
@@ -116,7 +116,7 @@ impl RecoveredCase {
     /// Returns the ids of the warnings and errors of `check`.
     fn check_finding_ids(&self) -> BTreeSet<String> {
         let checked =
-            operations::check(&self.store, &recovery_options(&self.case), &mut |_| {}).unwrap();
+            check_without_plans(&self.store, &recovery_options(&self.case), &mut |_| {}).unwrap();
         let grave = checked.findings.into_iter();
         let grave = grave.filter(|finding| finding.severity != Severity::Info);
         grave.map(|finding| finding.id).collect()
@@ -396,7 +396,7 @@ fn index_files_of_zeros_are_accepted() {
         let counted = counted.filter(|step| step.rule == "index.count-from-one");
         assert_eq!(counted.count(), 3);
         let checked =
-            operations::check(&start.store, &recovery_options(&start.case), &mut |_| {}).unwrap();
+            check_without_plans(&start.store, &recovery_options(&start.case), &mut |_| {}).unwrap();
         let empty = checked
             .findings
             .iter()

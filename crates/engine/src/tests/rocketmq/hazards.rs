@@ -1,13 +1,13 @@
 //! Tests the hazards, which are harms that the broker does not report. The real broker's queue
 //! entries, index entries and queue offset table are compared with the messages in its log.
 
-use crate::support::advice::advised;
-use crate::support::case::Case;
-use crate::support::{case_of, cases, recovery_options, shared_outcome, store_of};
+use crate::input;
+use analysed::advice::advised;
+use analysed::case::Case;
+use analysed::{case_of, cases, recovery_options, shared_outcome, store_of};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use storescope_bytes::store::Store;
-use storescope_engine::input;
 use storescope_language::Language;
 use storescope_model::Fact;
 use storescope_model::{Change, Finding, Outcome};
@@ -156,7 +156,7 @@ impl RecoveredCase {
 }
 
 fn release_count() -> usize {
-    BTreeSet::from_iter(support::cases().into_iter().map(|case| case.release)).len()
+    BTreeSet::from_iter(analysed::cases().into_iter().map(|case| case.release)).len()
 }
 
 #[test]

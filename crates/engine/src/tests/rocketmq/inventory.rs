@@ -1,11 +1,11 @@
 //! A setting or a path that matters is either simulated or named as a limit. The unit tests of each
 //! broker's `options` compare its inventory with the recordings from real brokers.
 
-use crate::support::{case_of, recover, recovery_options, root, store_of};
+use crate::input::read_conf_with_broker;
+use analysed::{case_of, recover, recovery_options, root, store_of};
 use std::fs;
 use std::rc::Rc;
 use storescope_bytes::store::StorePath;
-use storescope_engine::input::read_conf_with_broker;
 use walkdir::WalkDir;
 
 /// Returns the limits of an intact store with these further settings and files.

@@ -6,16 +6,16 @@
 //! `= RELEASE SEED BASE` header: its topic, queue, queue offset, commit log offset and size, and
 //! its body's offset, length and checksum.
 
-use crate::support::case::{Case, StoreFiles, gunzip};
-use crate::support::losses::lost_messages;
-use crate::support::{assert_none, case, cases, parallel_map, recovery_options, root, store_of};
+use crate::operations;
+use analysed::case::{Case, StoreFiles, gunzip};
+use analysed::losses::lost_messages;
+use analysed::{assert_none, case, cases, parallel_map, recovery_options, root, store_of};
 use serde_json::Value;
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use storescope_bytes::decode::crc::rocketmq_crc32;
 use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
-use storescope_engine::operations;
 use storescope_model::result::losses::Loss;
 
 /// A message's topic, queue and offset.

@@ -1,7 +1,7 @@
 //! A broker has thousands of 6 MB queue files that are mostly unwritten. These tests check that
 //! little of them is read.
 
-use crate::support::{case, losses, store_of};
+use analysed::{case, losses, store_of};
 use std::cell::Cell;
 use std::rc::Rc;
 use storescope_bytes::store::{ReadAt, ReadError, StorePath};

@@ -1,13 +1,13 @@
 //! Compares a node in controller mode with the real classes: its epochs and identity at startup,
 //! its queues before it has a role and as master, and what it truncates as a slave.
 
-use crate::support::case::StoreFiles;
-use crate::support::goldens::{goldens_folder, read_goldens};
-use crate::support::{
+use crate::operations;
+use analysed::case::StoreFiles;
+use analysed::goldens::{goldens_folder, read_goldens};
+use analysed::{
     assert_none, case_of, parallel_map, recover_with_state, recovery_options, store_of,
 };
 use serde_json::Value;
-use storescope_engine::operations;
 use storescope_model::broker::{RecoveryOptions, RecoveryResult};
 use storescope_model::contents::consumer_offsets::ConsumerOffsets;
 use storescope_model::contents::epochs::Epochs;

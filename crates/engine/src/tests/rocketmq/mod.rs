@@ -2,12 +2,14 @@
 
 mod auxiliary;
 mod check;
+mod consumer_offsets;
 mod field_cases;
 mod hazards;
 mod inventory;
 mod losses;
 mod many_queues;
 mod membership;
+mod other_logs;
 mod partial;
 mod plans;
 mod queue_forms;

@@ -1,9 +1,9 @@
 //! If only the last files of a store are provided, the verdict matches the complete store's or
 //! names the missing files.
 
-use crate::support::case::{Case, StoreFiles};
-use crate::support::sampling::sample;
-use crate::support::{
+use analysed::case::{Case, StoreFiles};
+use analysed::sampling::sample;
+use analysed::{
     assert_none, case, cases_of_all_layouts, parallel_map, recover, recovery_options, store_of,
 };
 use storescope_language::Language;

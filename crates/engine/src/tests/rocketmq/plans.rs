@@ -1,14 +1,15 @@
 //! Tests the repair plans for typical RocketMQ incidents. The harness in `tests/brokers/rocketmq`
 //! checks their predictions against the real broker.
 
-use crate::support::case::Case;
-use crate::support::damage::with_uncorrectable_bodies;
-use crate::support::plans::{self, plans_of, remedies, steps};
-use crate::support::texts::shows;
-use crate::support::{case, case_of, recovery_options, store_of};
+use crate::operations;
+use crate::tests::checks::check_without_plans;
+use analysed::case::Case;
+use analysed::damage::with_uncorrectable_bodies;
+use analysed::plans::{self, plans_of, remedies, steps};
+use analysed::texts::shows;
+use analysed::{case, case_of, recovery_options, store_of};
 use std::collections::BTreeSet;
 use storescope_bytes::store::StorePath;
-use storescope_engine::operations;
 use storescope_language::Language;
 use storescope_model::Severity;
 use storescope_model::edit::{self, Edit};
@@ -75,8 +76,7 @@ fn the_optional_rebuild_keeps_the_queues_that_retention_has_emptied() {
     files.files.retain(|path, _| !is_old_log(path));
     let store = store_of(files);
     let started = operations::recover(&store, &asked, false, &mut |_| {}).unwrap();
-    let repairs =
-        storescope_engine::planner::plans::available_repairs(&store, &started, &asked).unwrap();
+    let repairs = crate::planner::plans::available_repairs(&store, &started, &asked).unwrap();
     let rebuild = repairs.last().unwrap();
     assert_eq!(rebuild.id, "queues-except-idle");
     let copy = edit::apply(&store, &rebuild.edits).unwrap();
@@ -141,7 +141,7 @@ fn a_repaired_copy_reports_its_filler_messages() {
     let (best, _) = plans::best_and_plain(&found, &asked);
     assert_eq!(remedies(&best), ["bridge"]);
     let copy = edit::apply(&found, &steps(&best)).unwrap();
-    let checked = operations::check(&copy, &asked, &mut |_| {}).unwrap();
+    let checked = check_without_plans(&copy, &asked, &mut |_| {}).unwrap();
     assert!(best.expect.lost() > Some(0));
     assert_eq!(checked.losses.map(|losses| losses.lost()), Some(0));
     let told: BTreeSet<&str> = checked

@@ -1,10 +1,10 @@
 //! Tests the findings and plans for queues with extension files or a copy in RocksDB. `oracle.rs`
 //! compares their startups with the real broker.
 
-use crate::support::case::Case;
-use crate::support::checks::{check, kinds};
-use crate::support::plans::{best_and_plain, remedies};
-use crate::support::{recover, recovery_options, root, store_of};
+use crate::tests::checks::{check, kinds};
+use analysed::case::Case;
+use analysed::plans::{best_and_plain, remedies};
+use analysed::{recover, recovery_options, root, store_of};
 use storescope_model::Outcome;
 use storescope_model::result::outcome::Fate;
 

@@ -1,14 +1,10 @@
 //! In the first hour after startup, retention deletes the same files as in the real broker, for
 //! various file ages and disk usages.
 
-use crate::support::case::gunzip;
-use crate::support::goldens::{goldens_folder, read_goldens};
-use crate::support::{
-    assert_none, case, case_of, parallel_map, recover, recovery_options, root, store_of,
-};
+use analysed::goldens::{goldens_folder, read_goldens};
+use analysed::{assert_none, case, case_of, parallel_map, recover, recovery_options, store_of};
 use serde_json::Value;
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use storescope_bytes::store::{DiskUsage, MemoryFileWithMtime, Store, StorePath};
 use storescope_model::broker::RecoveryOptions;

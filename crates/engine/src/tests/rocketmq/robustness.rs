@@ -1,17 +1,16 @@
 //! For any file contents, recovery finishes, nothing panics, and every byte of the log is accounted
 //! for.
 
-use crate::support;
-use crate::support::case::StoreFiles;
-use crate::support::damage::{SeededRng, damage, damage_blindly};
-use crate::support::{case, recovery_options, store_of};
+use crate::input;
+use crate::tests::checks::check_without_plans;
+use analysed::case::StoreFiles;
+use analysed::damage::{SeededRng, damage, damage_blindly};
+use analysed::{case, recovery_options, store_of};
 use fixtures::sampling::step;
 use std::ops::Range;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc;
 use std::time::{Duration, Instant};
-use storescope_engine::input;
-use storescope_engine::operations;
 use storescope_model::Location;
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::result::outcome::Outcome;
@@ -38,9 +37,9 @@ const LOG: &str = "commitlog/00000000000000000000";
 fn check(store: &StoreFiles, asked: &RecoveryOptions) -> Outcome {
     let store = store_of(store.clone());
     let opened = input::open(store);
-    let outcome = support::recover(&opened.store, asked).outcome;
+    let outcome = analysed::recover(&opened.store, asked).outcome;
     let ledger = &outcome.ledger;
-    assert_eq!(support::sum_of_parts(ledger), ledger.total.bytes);
+    assert_eq!(analysed::sum_of_parts(ledger), ledger.total.bytes);
     let numbers = outcome.trace.steps.iter().map(|step| step.number);
     assert!(numbers.eq(1..=u32::try_from(outcome.trace.steps.len()).unwrap()));
     let places: Vec<&Location> = outcome
@@ -259,8 +258,8 @@ fn recovery_finishes_after_random_damage() {
 #[test]
 fn format_aware_damage_causes_no_panic_or_hang() {
     let rocketmq =
-        ["4.9.3", "5.3.3"].map(|release| support::case_of(release, "crash-intact").store());
-    let kafka = support::kafka::of_release("3.9.2").into_iter().take(40);
+        ["4.9.3", "5.3.3"].map(|release| analysed::case_of(release, "crash-intact").store());
+    let kafka = analysed::kafka::of_release("3.9.2").into_iter().take(40);
     let stores: Vec<StoreFiles> = rocketmq
         .into_iter()
         .chain(kafka.map(|case| case.unpacked))
@@ -270,7 +269,7 @@ fn format_aware_damage_causes_no_panic_or_hang() {
         let mut store = dice.of(&stores).clone();
         damage(&mut store, &mut dice);
         let (opened, asked) = (input::open(store_of(store)), RecoveryOptions::default());
-        operations::check(&opened.store, &asked, &mut |_| {}).unwrap();
+        check_without_plans(&opened.store, &asked, &mut |_| {}).unwrap();
         let broker = input::model_for(&opened.store, &asked);
         let _ = broker.dump_log_as_json(&opened.store, &asked, &mut |_| {});
     });
@@ -284,7 +283,7 @@ fn recovery_finishes_on_a_log_that_consists_of_size_fields() {
     let pair = [(4i32 << 20).to_be_bytes(), 0xdaa3_20a7_u32.to_be_bytes()].concat();
     store.files.insert(LOG.to_owned(), pair.repeat(1 << 20));
     let opened = store_of(store);
-    let checked = operations::check(&opened, &asked, &mut |_| {}).unwrap();
+    let checked = check_without_plans(&opened, &asked, &mut |_| {}).unwrap();
     assert!(!checked.findings.is_empty());
 }
 
@@ -297,7 +296,7 @@ fn the_same_store_gives_the_same_outcome_byte_for_byte() {
     ] {
         let case = case(name);
         let once = || {
-            support::recover(&store_of(case.store()), &recovery_options(&case))
+            analysed::recover(&store_of(case.store()), &recovery_options(&case))
                 .outcome
                 .to_json()
         };

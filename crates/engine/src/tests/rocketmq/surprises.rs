@@ -2,13 +2,13 @@
 //! real broker's goldens, which `oracle.rs` compares with the simulation.
 
 use super::field_cases::RecoveredCase;
-use crate::support::case::{self, Case};
-use crate::support::{recover, recovery_options, root, store_of};
+use crate::input;
+use crate::tests::checks::check_without_plans;
+use analysed::case::{self, Case};
+use analysed::{recover, recovery_options, root, store_of};
 use serde_json::Value;
 use std::rc::Rc;
 use storescope_bytes::store::StorePath;
-use storescope_engine::input;
-use storescope_engine::operations;
 use storescope_model::Fact;
 use storescope_model::result::check_report::CheckReport;
 use storescope_model::result::outcome::EndKind;
@@ -39,7 +39,7 @@ impl RecoveredCase {
     }
 
     fn check(&self) -> CheckReport {
-        operations::check(&self.store, &recovery_options(&self.case), &mut |_| {}).unwrap()
+        check_without_plans(&self.store, &recovery_options(&self.case), &mut |_| {}).unwrap()
     }
 
     fn finds(&self, id: &str) -> bool {

@@ -1,12 +1,12 @@
 //! The views of a RocketMQ store agree with the dump and the real broker's state: messages, filter
 //! matches, queue and index entries, and key look-ups.
 
-use crate::support::{case, case_of, cases, parallel_map, recover, recovery_options, store_of};
+use crate::input;
+use crate::operations::message_search::MessageSearch;
+use analysed::{case, case_of, cases, parallel_map, recover, recovery_options, store_of};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use storescope_bytes::store::{Store, StorePath};
-use storescope_engine::input;
-use storescope_engine::operations::message_search::MessageSearch;
 use storescope_model::broker::{BrowseContext, RecoveryOptions};
 use storescope_model::contents::filter::{Filter, RowCategory, TextPattern};
 use storescope_model::contents::rows::{

@@ -1,17 +1,18 @@
 //! A store gives the same outcome in a directory and in every kind of archive. Archives are
 //! untrusted: escaping paths, links, false sizes and truncation only produce findings.
 
-use crate::support::archives::{Entry, entries_of, gz, input_files, tar_of, zip_of, zst};
-use crate::support::{case, recovery_options, store_of};
+use crate::analysis::nodes::open_nodes_and_summaries;
+use crate::input::{self, OpenedStore};
+use crate::operations;
+use crate::tests::checks::check_without_plans;
+use analysed::archives::{Entry, entries_of, gz, input_files, tar_of, zip_of, zst};
+use analysed::{case, recovery_options, store_of};
 use rawzip::CompressionMethod;
 use std::fs::{self, File};
 use std::io::{Seek, SeekFrom, Write};
 use std::rc::Rc;
 use storescope_bytes::store::archive::{self, ArchiveError, Limits, SkipReason};
 use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
-use storescope_engine::analysis::nodes::open_nodes_and_summaries;
-use storescope_engine::input::{self, OpenedStore};
-use storescope_engine::operations;
 use storescope_language::Language;
 use storescope_model::Outcome;
 use storescope_model::broker::{BadRequest, RecoveryOptions};
@@ -430,7 +431,7 @@ fn an_incompletely_read_archive_gets_no_verdict() {
                 .is_err(),
             "{name}"
         );
-        let checked = operations::check(&opened.store, &asked, &mut |_| {}).unwrap();
+        let checked = check_without_plans(&opened.store, &asked, &mut |_| {}).unwrap();
         assert!(checked.unread.is_some(), "{name}");
     }
 }

@@ -1,9 +1,9 @@
 //! The cause names the damage as an operator would, before the check that it fails.
 
-use crate::support::advice::evidence_of;
-use crate::support::case::StoreFiles;
-use crate::support::kafka::KafkaCase;
-use crate::support::{case, kafka, recovery_options, store_of};
+use analysed::advice::evidence_of;
+use analysed::case::StoreFiles;
+use analysed::kafka::KafkaCase;
+use analysed::{case, kafka, recovery_options, store_of};
 use storescope_language::Language;
 use storescope_model::broker::RecoveryOptions;
 use storescope_view::summary::summary;

@@ -1,7 +1,7 @@
 //! Tests the comparison of the two brokers' designs. Both got the same messages and the same
 //! failure, and the results match the real brokers.
 
-use crate::support::{case_of, kafka, losses, recover, store_of};
+use analysed::{case_of, kafka, losses, recover, store_of};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use storescope_language::Language;
@@ -46,7 +46,7 @@ fn side(scene: FaultScenario, release: &str) -> DesignComparisonColumn {
     let (files, _) = case(scene, release);
     let bytes: usize = files.values().map(Vec::len).sum();
     assert!(bytes <= 64 << 10, "{scene:?} {release}: {bytes} bytes");
-    let store = store_of(crate::support::case::StoreFiles {
+    let store = store_of(analysed::case::StoreFiles {
         files,
         dirs: Vec::new(),
     });

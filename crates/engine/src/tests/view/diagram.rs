@@ -1,10 +1,10 @@
 //! The result diagram of every recorded case marks each loss.
 
-use crate::support::kafka::KafkaCase;
-use crate::support::views::draw_result;
-use crate::support::{self, kafka, parallel_map};
+use crate::operations;
+use analysed::kafka::KafkaCase;
+use analysed::views::draw_result;
+use analysed::{kafka, parallel_map};
 use storescope_bytes::store::Store;
-use storescope_engine::operations;
 use storescope_language::Language;
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::contents::loss_map::LossMap;
@@ -25,7 +25,7 @@ struct Drawn {
 }
 
 fn drawn(store: &Store, asked: &RecoveryOptions) -> Drawn {
-    let started = support::recover(store, asked);
+    let started = analysed::recover(store, asked);
     let mut losses = LossMap::default();
     let count = operations::losses(
         store,
@@ -124,14 +124,14 @@ fn defect(store: &Store, asked: &RecoveryOptions) -> Option<String> {
 
 #[test]
 fn every_rocketmq_loss_is_drawn() {
-    let cases = support::cases_of_all_layouts();
+    let cases = analysed::cases_of_all_layouts();
     let found = parallel_map(&cases, |case| {
         defect(
-            &support::store_of(case.store()),
-            &support::recovery_options(case),
+            &analysed::store_of(case.store()),
+            &analysed::recovery_options(case),
         )
     });
-    support::assert_none(cases.iter().map(|case| case.label()), found);
+    analysed::assert_none(cases.iter().map(|case| case.label()), found);
 }
 
 #[test]
@@ -142,7 +142,7 @@ fn every_kafka_loss_is_drawn() {
     let found = parallel_map(&cases, |case| {
         defect(&case.store(), &case.recovery_options())
     });
-    support::assert_none(cases.iter().map(|case| case.label()), found);
+    analysed::assert_none(cases.iter().map(|case| case.label()), found);
 }
 
 #[test]
@@ -160,10 +160,10 @@ fn an_emptied_kafka_segment_is_marked_and_named() {
 
 #[test]
 fn an_intact_store_has_no_loss_in_its_diagram() {
-    let case = support::case("clean-shutdown");
+    let case = analysed::case("clean-shutdown");
     let diagram = drawn(
-        &support::store_of(case.store()),
-        &support::recovery_options(&case),
+        &analysed::store_of(case.store()),
+        &analysed::recovery_options(&case),
     )
     .diagram;
     assert_eq!(elements(&diagram).filter(is_loss).count(), 0);

@@ -1,10 +1,9 @@
 //! Tests the line that says what happened against the numbers that the diagram and the timeline
 //! show.
 
-use crate::support::kafka::KafkaCase;
-use crate::support::kafka::Recover;
-use crate::support::texts::shows;
-use crate::support::{case, kafka, recover, recovery_options, store_of};
+use analysed::kafka::Recover;
+use analysed::texts::shows;
+use analysed::{case, kafka, recover, recovery_options, store_of};
 use storescope_language::{Language, numbers};
 use storescope_model::Outcome;
 use storescope_view::results::amounts::amounts;

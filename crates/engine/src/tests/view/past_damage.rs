@@ -1,10 +1,10 @@
 //! Tests that the message table continues after damage, and finds the rows at an offset or in a
 //! range.
 
-use crate::support::kafka::KafkaCase;
-use crate::support::{case, kafka, recover, recovery_options, store_of};
+use crate::operations::message_search::MessageSearch;
+use analysed::kafka::KafkaCase;
+use analysed::{case, kafka, recover, recovery_options, store_of};
 use storescope_bytes::store::Store;
-use storescope_engine::operations::message_search::MessageSearch;
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::contents::filter::{Filter, RowCategory};
 use storescope_model::contents::rows::{MessageRow, RecoveredLogState, RowContent};

@@ -1,11 +1,11 @@
 //! The preview that is shown while a large log is read agrees with the complete recovery.
 
-use crate::support::kafka::KafkaCase;
-use crate::support::{assert_none, cases, kafka, parallel_map, recovery_options, store_of};
+use crate::input;
+use crate::operations;
+use analysed::kafka::KafkaCase;
+use analysed::{assert_none, cases, kafka, parallel_map, recovery_options, store_of};
 use std::rc::Rc;
 use storescope_bytes::store::{Store, StorePath};
-use storescope_engine::input;
-use storescope_engine::operations;
 use storescope_language::Language;
 use storescope_model::Outcome;
 use storescope_model::broker::RecoveryOptions;

@@ -1,13 +1,14 @@
 //! No text about any RocketMQ case has an empty slot, in either language.
 
-use crate::support::case::Case;
-use crate::support::{cases_of_all_layouts, parallel_map, recover, recovery_options, store_of};
+use analysed::advice;
+use analysed::case::Case;
+use analysed::{cases_of_all_layouts, parallel_map, recover, recovery_options, store_of};
 use std::collections::BTreeSet;
 use storescope_language::{Language, Sentence, numbers, sentence};
 use storescope_model::Facts;
 use storescope_model::result::outcome::Outcome;
 use storescope_view::common::steps;
-use storescope_view::{advice, text};
+use storescope_view::text;
 
 /// Returns true if a sentence has an empty slot, which is rendered as its name in braces.
 fn has_empty_slot(sentence: &Sentence) -> bool {

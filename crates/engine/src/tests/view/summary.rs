@@ -1,9 +1,9 @@
 //! The summary of the recorded cases: its sentences are complete and short, and the cause of a
 //! loss names a file.
 
-use crate::support::kafka::KafkaCase;
-use crate::support::sampling::sample;
-use crate::support::{self, kafka, parallel_map};
+use analysed::kafka::KafkaCase;
+use analysed::sampling::sample;
+use analysed::{kafka, parallel_map};
 use storescope_bytes::store::Store;
 use storescope_language::{Language, Sentence};
 use storescope_model::Outcome;
@@ -15,7 +15,7 @@ use storescope_view::summary::{Summary, summary};
 
 /// Returns the outcome and the plans as the page receives them.
 fn assessed(store: &Store, asked: &RecoveryOptions) -> (Outcome, Vec<Plan>) {
-    let (outcome, plans) = support::advice::assessed(store, asked);
+    let (outcome, plans) = analysed::advice::assessed(store, asked);
     let plans = serde_json::from_str(&serde_json::to_string(&plans).unwrap());
     (outcome, plans.unwrap())
 }
@@ -86,12 +86,12 @@ fn defect(label: &str, store: &Store, asked: &RecoveryOptions) -> Option<String>
 
 #[test]
 fn sampled_rocketmq_cases_have_a_complete_summary() {
-    let cases = sample(support::cases_of_all_layouts(), 3);
+    let cases = sample(analysed::cases_of_all_layouts(), 3);
     let found = parallel_map(&cases, |case| {
-        let store = support::store_of(case.store());
-        defect(&case.label(), &store, &support::recovery_options(case))
+        let store = analysed::store_of(case.store());
+        defect(&case.label(), &store, &analysed::recovery_options(case))
     });
-    support::assert_none(cases.iter().map(|case| case.label()), found);
+    analysed::assert_none(cases.iter().map(|case| case.label()), found);
 }
 
 #[test]
@@ -102,5 +102,5 @@ fn every_kafka_case_has_a_complete_summary() {
     let found = parallel_map(&cases, |case| {
         defect(&case.label(), &case.store(), &case.recovery_options())
     });
-    support::assert_none(cases.iter().map(|case| case.label()), found);
+    analysed::assert_none(cases.iter().map(|case| case.label()), found);
 }

@@ -1,19 +1,21 @@
 //! The verdict, the lists and the views claim only what was actually read. Unread data is never
 //! reported as intact.
 
-use crate::input::bad_input::{outcome, recover_modified};
-use crate::support::advice::advised;
-use crate::support::advice::outcome_lines;
-use crate::support::case::StoreFiles;
-use crate::support::kafka::KafkaCase;
-use crate::support::kafka::Recover;
-use crate::support::texts::{shows, shows_with};
-use crate::support::{case, case_of, kafka, recovery_options, store_of};
+use crate::input;
+use crate::operations;
+use crate::tests::checks::check_without_plans;
+use crate::tests::input::bad_input::{outcome, recover_modified};
+use analysed::advice;
+use analysed::advice::advised;
+use analysed::advice::outcome_lines;
+use analysed::case::StoreFiles;
+use analysed::kafka::KafkaCase;
+use analysed::kafka::Recover;
+use analysed::texts::{shows, shows_with};
+use analysed::{case, case_of, kafka, recovery_options, store_of};
 use std::collections::BTreeSet;
 use std::rc::Rc;
 use storescope_bytes::store::{Store, StorePath};
-use storescope_engine::input;
-use storescope_engine::operations;
 use storescope_language::Language;
 use storescope_model::Severity;
 use storescope_model::broker::{BrowseContext, RecoveryOptions};
@@ -22,7 +24,6 @@ use storescope_model::facts;
 use storescope_model::replay::trace::StoreSnapshotPoint;
 use storescope_model::result::outcome::{EndKind, Fate};
 use storescope_model::{Finding, Outcome};
-use storescope_view::advice;
 use storescope_view::browse::partitions;
 use storescope_view::common::steps;
 use storescope_view::{Tone, text};
@@ -190,7 +191,8 @@ fn a_partly_read_partition_says_how_much_was_verified() {
 #[test]
 fn a_missing_index_that_recovery_rebuilds_affects_no_consumer() {
     let case = kafka::case("3.9.2", "clean-index-deleted");
-    let checked = operations::check(&case.store(), &case.recovery_options(), &mut |_| {}).unwrap();
+    let checked =
+        check_without_plans(&case.store(), &case.recovery_options(), &mut |_| {}).unwrap();
     assert_eq!(
         (
             checked.problem_count(),

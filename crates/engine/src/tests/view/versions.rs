@@ -1,6 +1,6 @@
 //! The headline of the comparison of versions.
 
-use crate::support::{case, recover, recovery_options, store_of};
+use analysed::{case, recover, recovery_options, store_of};
 use storescope_language::Language;
 use storescope_model::Outcome;
 use storescope_view::compare::side_by_side::RecoveryComparison;

@@ -133,14 +133,6 @@ pub trait StoreDetector {
         Vec::new()
     }
 
-    /// Returns the paths of those [`Self::directories_on_host`] that the broker opens. Released
-    /// programs call this.
-    fn directories_in_settings(&self, options: &RecoveryOptions, home: &str) -> Vec<String> {
-        let all = self.directories_on_host(options, home, &Store::new(""));
-        let opened = all.into_iter().filter(HostDirectory::is_opened);
-        opened.map(|directory| directory.path).collect()
-    }
-
     /// Returns log files on the host that belong to `store`, but that the broker will not open.
     fn misplaced_log<'s>(&self, _store: &'s Store) -> Option<MisplacedLog<'s>> {
         None

@@ -79,7 +79,7 @@ impl Entry {
     }
 
     /// Returns the class that logged the entry, or its thread if the layout has only that.
-    pub fn logger(&self) -> Option<&str> {
+    pub(crate) fn logger(&self) -> Option<&str> {
         let message = self.text.get(..self.trace.unwrap_or(self.text.len()))?;
         let mut suffixes = message
             .lines()

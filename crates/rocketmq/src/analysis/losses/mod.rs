@@ -32,7 +32,7 @@ mod recovered_log;
 mod truncated_copies;
 
 pub(crate) use kinds::count_intact_user_messages;
-pub use misplaced_records::{MisplacedRecord, misplaced};
+pub use misplaced_records::misplaced;
 
 use crate::contents::key_index::KeyIndex;
 use crate::contents::running::BrokerStateAfterStartup;

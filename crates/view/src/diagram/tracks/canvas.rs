@@ -151,7 +151,7 @@ impl<'c> Canvas<'c> {
 
     /// Chooses the size of the rows. Without any stretch they take `rows` pixels, and everything
     /// else takes `fixed` pixels.
-    pub fn fit(&mut self, fixed: f64, rows: f64) {
+    pub(crate) fn fit(&mut self, fixed: f64, rows: f64) {
         let (usual, most) = if self.is_summary {
             (0.8, 1.2)
         } else {
@@ -174,7 +174,7 @@ impl<'c> Canvas<'c> {
     }
 
     /// Reserves a row after a gap. Both stretch.
-    pub fn next_row(&mut self, gap: f64, height: f64) -> RowGeometry {
+    pub(crate) fn next_row(&mut self, gap: f64, height: f64) -> RowGeometry {
         self.y += (gap * self.stretch).floor();
         self.next_line((height * self.stretch).floor())
     }

@@ -103,7 +103,8 @@ impl Wording<'_> {
     /// Fails with the reasons if a check for destroyed data was given up.
     pub fn require_all_checks(&self) -> Result<(), String> {
         let findings = self.verdict.unfinished_checks();
-        let reasons = findings.map(|finding| self.args.language.finding(finding).to_string());
+        let reasons =
+            findings.map(|finding| self.args.common.language.finding(finding).to_string());
         reasons
             .reduce(|all, reason| format!("{all} {reason}"))
             .map_or(Ok(()), Err)

@@ -11,7 +11,7 @@ use storescope_language::Language;
 use storescope_model::result::outcome::EndKind;
 use storescope_model::result::plan::{Plan, Repair};
 use storescope_model::what_if::WhatIf;
-use storescope_view::compare::release_chips::{self, ReleaseDifferences};
+use storescope_view::compare::release_groups::{self, ReleaseDifferences};
 use storescope_view::compare::side_by_side::RecoveryComparison;
 use storescope_view::report::script::Script;
 use yew::Callback;
@@ -329,7 +329,7 @@ impl BackgroundSimulationQueue {
         let outcome = &loaded.outcome;
         self.release_groups
             .iter()
-            .filter(|releases| !release_chips::is_simulated_with_any_release(outcome, releases))
+            .filter(|releases| !release_groups::is_simulated_with_any_release(outcome, releases))
             .filter_map(|releases| {
                 let representative = outcome.broker.release_option(releases.first()?);
                 let result = self.by_release.get(&representative);

@@ -8,7 +8,7 @@ use storescope_language::{Sentence, keys, numbers};
 use storescope_model::Outcome;
 use storescope_model::facts;
 use storescope_view::Tone;
-use storescope_view::compare::release_chips::is_simulated_with_any_release;
+use storescope_view::compare::release_groups::is_simulated_with_any_release;
 use storescope_view::compare::side_by_side::startup_result_label;
 use storescope_view::compare::versions::{self, VersionResult};
 use storescope_view::results::amounts::{Amounts, amounts};
