@@ -1,25 +1,8 @@
 //! Records the version, and with the feature `page` builds the web page that the program embeds.
-//!
-//! The modules are in `build/` and not in `xtask/`, because `cargo package` leaves out the other
-//! packages of a workspace.
 
-mod build {
-    #[cfg(feature = "page")]
-    pub mod embedded_page;
-    #[cfg(feature = "page")]
-    pub mod modules;
-    #[cfg(feature = "page")]
-    #[allow(dead_code, reason = "the packager uses the rest")]
-    pub mod site;
-    #[allow(dead_code, reason = "the packager uses the rest")]
-    pub mod version;
-}
-
-use build::version;
-#[cfg(feature = "page")]
-use build::{embedded_page, modules, site};
 use std::env;
 use std::path::PathBuf;
+use storescope_site::version;
 
 type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
 
@@ -39,6 +22,6 @@ fn run() -> Result<()> {
     println!("cargo::rerun-if-env-changed={}", version::COMMIT_VARIABLE);
 
     #[cfg(feature = "page")]
-    embedded_page::write(&root, &PathBuf::from(env::var("OUT_DIR")?))?;
+    storescope_site::embedded_page::write(&root, &PathBuf::from(env::var("OUT_DIR")?))?;
     Ok(())
 }

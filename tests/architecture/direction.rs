@@ -381,7 +381,7 @@ fn only_one_module_of_the_library_opens_a_path() {
 
 #[test]
 fn every_module_says_what_it_is_for() {
-    for (name, text) in ["build", "src", "tests", "xtask"]
+    for (name, text) in ["crates", "src", "tests", "xtask"]
         .iter()
         .flat_map(|folder| sources(folder))
     {

@@ -3,8 +3,6 @@
 
 pub mod cargo_build;
 pub mod cores;
-#[path = "../../build/modules.rs"]
-pub mod modules;
 pub mod options;
 pub mod platform;
 pub mod prerequisites;
@@ -13,6 +11,8 @@ pub mod tally;
 pub mod tools;
 pub mod web_build;
 pub mod workspace;
+
+pub use storescope_site::modules;
 
 use std::{env, panic::resume_unwind, process::ExitCode, thread::ScopedJoinHandle};
 

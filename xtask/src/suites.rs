@@ -49,17 +49,16 @@ pub fn run(results: &Results) {
 }
 
 fn run_remaining_tests(results: &Results) {
-    let build_and_run = |title: &str, arguments: &[&str]| {
-        if let Some(tests) = build(results, &[Suite::Native], title, arguments) {
+    results.test(Suite::Native, "documentation examples", doc_tests);
+    let packager = Tool::Packager.name();
+    for package in ["xtask"].into_iter().chain(Tool::ALL.map(Tool::name)) {
+        let mut arguments = vec!["build", "--tests", "--package", package];
+        // The site's tests need the feature that the packager enables.
+        arguments.extend((package == packager).then_some("--package=storescope-site"));
+        let title = format!("the tests of {package}");
+        if let Some(tests) = build(results, &[Suite::Native], &title, &arguments) {
             test_natively(results, &tests);
         }
-    };
-    // `.cargo/config.toml` defines this alias.
-    build_and_run("the library's unit tests", &["unit-test", "--no-run"]);
-    results.test(Suite::Native, "documentation examples", doc_tests);
-    for package in ["xtask"].into_iter().chain(Tool::ALL.map(Tool::name)) {
-        let title = format!("the tests of {package}");
-        build_and_run(&title, &["build", "--package", package, "--tests"]);
     }
 }
 
@@ -83,8 +82,8 @@ fn build(results: &Results, needed_by: &[Suite], title: &str, arguments: &[&str]
 fn build_storescope(results: &Results) -> Option<Build> {
     let (title, arguments): (_, &[_]) = match results.is_chosen(Suite::Native) {
         true => (
-            "the library, the program and the integration tests",
-            &["test", "--no-run", "--bin=storescope", "--test=integration"],
+            "the crates, the program and their tests",
+            &["test", "--no-run"],
         ),
         false => (
             "the library and the program",

@@ -25,7 +25,7 @@ pub fn build(profile: Profile) -> Result<PathBuf> {
     ensure_wasm_target()?;
     println!(
         "Building the page's three WebAssembly modules, and the packager that assembles them. \
-         The first build takes several minutes, most of them for the crate storescope."
+         The first build takes several minutes."
     );
     let mut cargo = workspace::cargo()?;
     cargo.arg("build").args(modules::cargo_arguments(profile));

@@ -2,7 +2,7 @@
 //! checkout.
 
 use crate::modules::{self, Profile, SINGLE_FILE};
-use crate::{Result, site};
+use crate::{Result, assembly};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{env, fs};
@@ -10,9 +10,8 @@ use std::{env, fs};
 /// Names a single-file page that is already built. `cargo xtask program` sets it.
 const PREBUILT_VARIABLE: &str = "STORESCOPE_PAGE";
 
-const SOURCES: [&str; 7] = [
+const SOURCES: [&str; 6] = [
     "Cargo.toml",
-    "build/site/essays",
     "crates",
     "index.html",
     "lessons",
@@ -60,7 +59,7 @@ fn build(root: &Path, out: &Path) -> Result<()> {
     // The outer Cargo holds the lock on its own target directory until this script ends.
     let target_dir = out.join("target");
     let modules = compile(root, &target_dir, profile)?;
-    site::assemble(root, &modules, &out.join("site"), profile)
+    assembly::assemble(root, &modules, &out.join("site"), profile)
 }
 
 /// Compiles all modules and returns their paths.

@@ -1,6 +1,12 @@
-//! The steps of `build.rs` that the packager runs too.
+//! Builds the web page. xtask uses this crate, and so does the build script that embeds the page in
+//! the program. No program links it.
 
-pub mod site;
+#[cfg(feature = "assembly")]
+pub mod assembly;
+#[cfg(feature = "assembly")]
+pub mod embedded_page;
+pub mod modules;
 pub mod version;
 
-use xtask::{Result, modules};
+#[cfg(feature = "assembly")]
+type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;

@@ -1,5 +1,5 @@
-//! Says how Cargo compiles the site's three WebAssembly modules. xtask compiles this file too, and
-//! starts that build before anything that assembles the site is compiled.
+//! Says how Cargo compiles the site's three WebAssembly modules. xtask starts that build
+//! before anything that assembles the site is compiled.
 
 use std::env;
 use std::path::Path;

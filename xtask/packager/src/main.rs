@@ -3,17 +3,15 @@
 
 mod assemble;
 mod cli;
-#[cfg(test)]
-mod package_test;
 mod release;
 mod release_check;
 mod samples;
 mod serve;
 
-use build_steps::{site, version};
 use cli::Task;
 use fixtures as cases;
 use std::{env, path::Path, process::ExitCode};
+use storescope_site::{assembly as site, version};
 use xtask::modules::Profile;
 use xtask::{Result, platform, prerequisites, program, web_build, workspace};
 

@@ -1,7 +1,7 @@
 //! `cargo xtask samples`: generates the page's sample stores from test cases that real brokers
 //! wrote.
 //!
-//! A sample is one file (see `build/site/sample_file.rs`). `index.json` lists them.
+//! A sample is one file (see `crates/site/src/assembly/sample_file.rs`). `index.json` lists them.
 
 use crate::{
     Result,

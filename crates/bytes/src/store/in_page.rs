@@ -1,7 +1,7 @@
 //! Embeds the zip file of a capsule (a saved analysis) in the standalone HTML page, and extracts it
 //! again.
 //!
-//! `build/site/standalone.rs` builds the page with an empty slot, and `build/site/alone.js` reads
+//! `crates/site/src/assembly/standalone.rs` builds the page with an empty slot, and `crates/site/src/assembly/alone.js` reads
 //! the slot in the browser.
 
 use base64::Engine;

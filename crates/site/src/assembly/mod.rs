@@ -1,5 +1,4 @@
-//! Builds the static site from its sources. Both the packager and `build.rs` (with the feature
-//! `page`) use this module.
+//! Builds the static site from its sources.
 
 mod bindings;
 mod case_stores;

@@ -8,7 +8,7 @@
 //! [`DesignComparisonColumn`], and links to the step.
 //!
 //! The `Designs` program in each broker's test harness wrote the stores, and
-//! `build/site/lessons.rs` packs them for the page.
+//! `crates/site/src/assembly/lessons.rs` packs them for the page.
 
 use crate::Tone;
 use std::collections::BTreeMap;

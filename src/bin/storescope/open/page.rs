@@ -1,4 +1,4 @@
-//! Extracts the page's files from the single-file build (`build/site/standalone.rs`), which embeds
+//! Extracts the page's files from the single-file build (`crates/site/src/assembly/standalone.rs`), which embeds
 //! each of them as gzip in base64.
 
 use super::nodes::ServedNodes;

@@ -120,7 +120,12 @@ fn blob_path(blob: &[u8]) -> String {
 }
 
 /// Adds a file that root owns, or a folder if `path` ends in a slash.
-fn append(archive: &mut Builder<Vec<u8>>, path: &str, mode: u32, bytes: &[u8]) -> io::Result<()> {
+pub(super) fn append(
+    archive: &mut Builder<impl Write>,
+    path: &str,
+    mode: u32,
+    bytes: &[u8],
+) -> io::Result<()> {
     let mut header = Header::new_ustar();
     if path.ends_with('/') {
         header.set_entry_type(EntryType::Directory);

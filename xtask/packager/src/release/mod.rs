@@ -1,7 +1,8 @@
-//! `cargo xtask release`: writes the programs, the container images, the page and their checksums
-//! to `target/release-files/`.
+//! `cargo xtask release`: writes the programs, the container images, the page, the sources and
+//! their checksums to `target/release-files/`.
 
 mod image;
+mod source;
 
 use crate::{
     Result, platform::Platform, prerequisites, program, site, version, web_build, workspace,
@@ -59,15 +60,8 @@ pub fn build(platforms: &[Platform]) -> Result<Vec<PathBuf>> {
     for platform in platforms {
         programs.push((platform, program::build_for(platform, &dist)?));
     }
-    write(&programs, &dist, &current_version()?, &folder()?)
-}
-
-fn current_version() -> Result<String> {
-    let manifest = fs::read_to_string(workspace::root().join("Cargo.toml"))?;
-    let manifest: toml::Table = toml::from_str(&manifest)?;
-    let package_version = manifest["package"]["version"].as_str();
-    let package_version = package_version.ok_or("Cargo.toml has no version")?;
-    Ok(version::build_version(workspace::root(), package_version))
+    let version = version::build_version(workspace::root(), env!("CARGO_PKG_VERSION"));
+    write(&programs, &dist, &version, &folder()?)
 }
 
 fn write(
@@ -98,6 +92,7 @@ fn write(
     }
     fs::write(add("-site.tar.gz"), site_archive(dist, &license)?)?;
     fs::copy(dist.join(SINGLE_FILE), add(".html"))?;
+    fs::write(add("-source.tar.gz"), source::archive(version)?)?;
 
     let mut checksums = String::new();
     for file in &files {
@@ -152,7 +147,8 @@ mod tests {
                 "-linux-aarch64-image.tar",
                 "-windows-x86_64.exe",
                 "-site.tar.gz",
-                ".html"
+                ".html",
+                "-source.tar.gz"
             ]
         );
         Ok(fs::remove_dir_all(scratch)?)

@@ -53,7 +53,9 @@ fn the_built_pages_have_the_first_frames_of_the_simulation() {
                 score: Score::default(),
             };
             let template = page.draw().template() + "\n";
-            let path = root().join("build/site/essays").join(essay.page(language));
+            let path = root()
+                .join("crates/site/src/assembly/essays")
+                .join(essay.page(language));
             if std::env::var_os("RECORD").is_some() {
                 fs::write(&path, &template).unwrap();
             }

@@ -43,7 +43,10 @@ pub fn write(root: &Path, site: &Path, texts: &TextTables) -> Result<()> {
                 .replace("$ICON", &format!("data:image/svg+xml;base64,{icon}"))
                 .replace("$TABS", &tabs.concat())
                 .replace("$TRANSLATION", &format!("{essay}.{other_ending}"))
-                .replace("$CONTENT", &read(&format!("build/site/essays/{name}"))?);
+                .replace(
+                    "$CONTENT",
+                    &read(&format!("crates/site/src/assembly/essays/{name}"))?,
+                );
             let page = before_essay(&index, language, variant)? + &body + "</body>\n</html>\n";
             let page = fill(&page, sentences).map_err(|error| format!("{name}: {error}"))?;
             fs::write(site.join(name), page)?;
