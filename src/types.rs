@@ -1,5 +1,5 @@
-//! The types that [`Analysis`](storescope_engine::Analysis) and the traits in [`broker`](storescope_model::broker) take
-//! and return.
+//! The types that [`Analysis`](storescope_engine::Analysis) and the traits in
+//! [`broker`](storescope_model::broker) take and return.
 //!
 //! An [`Outcome`] has the result of a startup, its [`Advice`] in words, and each [`Finding`].
 //! A [`Plan`] is one way to start the broker, and a [`Loss`] is a message that it would not

@@ -17,4 +17,4 @@ jobs:
         uses: actions/upload-artifact@v7
         with:
           name: version-tables
-          path: docs/releases/
+          path: crates/*/releases.tsv

@@ -1,6 +1,6 @@
 //! Checks that comments are no wider than the code, since rustfmt does not wrap them.
 
-use super::direction::sources;
+use super::sources::{ALL_CODE, sources};
 
 const MAX_WIDTH: usize = 100;
 
@@ -14,10 +14,7 @@ fn is_preformatted(comment: &str) -> bool {
 #[test]
 fn comments_are_wrapped_at_the_width_of_the_code() {
     let mut too_wide = Vec::new();
-    for (name, text) in ["build", "src", "tests", "xtask"]
-        .into_iter()
-        .flat_map(sources)
-    {
+    for (name, text) in ALL_CODE.into_iter().flat_map(sources) {
         for (number, line) in (1..).zip(text.lines()) {
             let comment = line.trim_start();
             if comment.starts_with("//")

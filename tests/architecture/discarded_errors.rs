@@ -7,7 +7,7 @@
 //! The parsers of single fields and records are not covered. Their error means "no valid record
 //! here", which is what the analysis asks.
 
-use super::direction::sources;
+use super::sources::{PRODUCT, sources_without_tests};
 use std::collections::BTreeSet;
 
 /// The errors of reading a file, and of decoding a file, an archive or a compressed batch.
@@ -45,26 +45,26 @@ const COMMON_NAMES: [&str; 12] = [
 const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
     (
         "The directory is only a guess at a misplaced log, and may be another user's. The absent log is reported anyway.",
-        &[("rocketmq/open/misplaced_log", "ends_in_log"), ("store/disk/host", "open")],
+        &[("rocketmq/open/misplaced_log", "ends_in_log"), ("bytes/store/disk/host", "open")],
     ),
     (
         "A failing disk must not prevent a capsule. The file gets no checksum, and the store has recorded the failed read.",
-        &[("capsule/pack", "checksum_of_data")],
+        &[("view/capsule/pack", "checksum_of_data")],
     ),
     (
         "The error is a failed read of an input file. The store has recorded it, and `input::failed_read_findings` limits the result.",
         &[
-            ("analysis/evidence", "checksum_files consumer_offsets damaged_ranges"),
+            ("engine/analysis/evidence", "checksum_files consumer_offsets damaged_ranges"),
             ("bin/storescope/commands/dump", "end_of_data"),
-            ("broker/config", "read_exact_at"),
-            ("input/server_log", "by_content read_text_from"),
+            ("model/broker/config", "read_exact_at"),
+            ("engine/input/server_log", "by_content read_text_from"),
             ("kafka/analysis/absent", "read_exact_at read_leader_epochs"),
             ("kafka/analysis/mod", "end_of_data read read_past_damage"),
             ("kafka/analysis/partial", "read_leader_epochs"),
             ("kafka/analysis/partitions", "read_small_file"),
             ("kafka/analysis/retention", "read_small_file"),
             ("kafka/analysis/state", "read_small_file"),
-            ("kafka/mod", "rebuild_of_only_copy repair_for_failed_startup repair_for_loaded_broker"),
+            ("kafka/broker", "rebuild_of_only_copy repair_for_failed_startup repair_for_loaded_broker"),
             ("kafka/open/bootstrap", "find_bootstrap_error"),
             ("kafka/open/cluster", "read_small_file"),
             ("kafka/open/detect_version", "read_past_damage"),
@@ -83,7 +83,7 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
             ("rocketmq/delay_offsets", "read_delay_queue_offsets"),
             ("rocketmq/format/index_geometry", "read_exact_at read_header"),
             ("rocketmq/format/layout", "bytes_at"),
-            ("rocketmq/mod", "add_duplicate_delivery_findings add_expired_transactions add_wrong_delay_offset_findings count_early_deliveries keep_irreplaceable_queues required_repair simulate_recovery"),
+            ("rocketmq/broker", "add_duplicate_delivery_findings add_expired_transactions add_wrong_delay_offset_findings count_early_deliveries keep_irreplaceable_queues required_repair simulate_recovery"),
             ("rocketmq/open/auxiliary", "scan_records"),
             ("rocketmq/open/parts", "read_exact_at scan_part"),
             ("rocketmq/startup/common/store_log/records", "read_exact_at"),
@@ -91,29 +91,29 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
             ("rocketmq/startup/queues/unit_summary", "read_exact_at"),
             ("rocketmq/startup/recover/steps", "bytes_at"),
             ("rocketmq/writing/simulate_writes", "append_messages apply checkpoint_edit"),
-            ("worker/session", "visit_losses"),
+            ("engine/worker/session", "visit_losses"),
         ],
     ),
     (
         "The read only saves work. Its caller reads the same bytes again if it needs them, and that read reports the error.",
         &[
-            ("input/archives", "by_content"),
-            ("store/archive/zip", "crc decode_to_end"),
-            ("store/cache/file", "end_of_data"),
-            ("store/cache/scan_memory", "append"),
-            ("store/cache/scans", "read_exact_at"),
-            ("store/cache/tail", "end_of_data_expecting_zeros read_exact_at"),
-            ("store/stripes/threads", "read_exact_at"),
+            ("engine/input/archives", "by_content"),
+            ("bytes/store/archive/zip", "crc decode_to_end"),
+            ("bytes/store/cache/file", "end_of_data"),
+            ("bytes/store/cache/scan_memory", "append"),
+            ("bytes/store/cache/scans", "read_exact_at"),
+            ("bytes/store/cache/tail", "end_of_data_expecting_zeros read_exact_at"),
+            ("bytes/store/stripes/threads", "read_exact_at"),
         ],
     ),
     (
         "The error has already become a finding, or the caller of this function reports the same error.",
         &[
-            ("input/archives", "open_archive"),
+            ("engine/input/archives", "open_archive"),
             ("bin/storescope/commands/guard/target", "read"),
             ("bin/storescope/settings_file", "read"),
-            ("analysis/what_if", "count_losses"),
-            ("store/disk/mod", "open"),
+            ("engine/analysis/what_if", "count_losses"),
+            ("bytes/store/disk/mod", "open"),
         ],
     ),
     (
@@ -138,7 +138,7 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
             ("kafka/format/record", "next_fields"),
             ("kafka/open/ids", "is_listed"),
             ("kafka/repairs/mod", "topic_id"),
-            ("planner/claims", "compare"),
+            ("engine/planner/claims", "compare"),
         ],
     ),
     (
@@ -150,14 +150,22 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
         &[
             ("bin/web/file_io/pipe", "load"),
             ("bin/storescope/unfinished_file", "open"),
-            ("input/last_startup", "read"),
-            ("input/nodes", "open"),
-            ("operations/mod", "open"),
+            ("engine/input/last_startup", "read"),
+            ("engine/input/nodes", "open"),
+            ("engine/operations/mod", "open"),
             ("kafka/contents/dump", "crc"),
             ("rocksdb/block", "decompress"),
         ],
     ),
 ];
+
+/// Converts a file's name in the table, which begins with its crate or with `bin`, to its path.
+fn path_of(file: &str) -> String {
+    match file.split_once('/').unwrap() {
+        ("bin", _) => format!("src/{file}.rs"),
+        (name, inner) => format!("crates/{name}/src/{inner}.rs"),
+    }
+}
 
 /// Returns the code of a file without its comments and its unit tests.
 fn product_code(text: &str) -> String {
@@ -249,7 +257,7 @@ fn discarded_errors(files: &[(String, String)]) -> BTreeSet<(String, String)> {
 
 #[test]
 fn no_read_or_decode_error_is_discarded_without_a_reason() {
-    let files = sources("src").into_iter();
+    let files = sources_without_tests(&PRODUCT).into_iter();
     let files: Vec<_> = files
         .map(|(file, text)| (file, product_code(&text)))
         .collect();
@@ -259,7 +267,7 @@ fn no_read_or_decode_error_is_discarded_without_a_reason() {
         .flat_map(|(file, names)| {
             names
                 .split(' ')
-                .map(move |name| (format!("src/{file}.rs"), name.to_owned()))
+                .map(move |name| (path_of(file), name.to_owned()))
         })
         .collect();
     let new: Vec<_> = discarded.difference(&allowed).collect();

@@ -1,6 +1,6 @@
 //! Checks that only Linux is asked where the holes of a file are.
 
-use super::direction::sources;
+use super::sources::{PRODUCT, sources_without_tests};
 
 /// From an offset inside data, `SEEK_DATA` on macOS returns the next data region. With that
 /// behaviour emulated, an undamaged store lost 24,275 messages, and `--revert` wrote zeros over
@@ -8,7 +8,7 @@ use super::direction::sources;
 #[test]
 fn holes_are_sought_only_on_linux() {
     let mut seeks = 0;
-    for (name, source) in sources("src") {
+    for (name, source) in sources_without_tests(&PRODUCT) {
         let lines: Vec<&str> = source.lines().map(str::trim).collect();
         for (index, line) in lines.iter().enumerate() {
             if !line.contains("SeekFrom::Data") && !line.contains("SeekFrom::Hole") {

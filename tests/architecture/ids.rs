@@ -1,7 +1,7 @@
 //! Checks that findings, repairs and texts are named by constants, so that a misspelt id or key
 //! does not compile, and that every id has a text.
 
-use super::direction::sources;
+use super::sources::{PRODUCT, sources, sources_without_tests};
 use std::collections::BTreeSet;
 use storescope_language::Language;
 
@@ -47,7 +47,7 @@ fn has_text(key: &str) -> bool {
 #[test]
 fn findings_and_repairs_are_named_by_constants() {
     let mut found = Vec::new();
-    for (name, source) in sources("src") {
+    for (name, source) in sources_without_tests(&PRODUCT) {
         if !name.ends_with("/fixture.rs") {
             let literals = literals_after(BEFORE_AN_ID, &source).into_iter();
             found.extend(literals.map(|id| format!("{name}: {id}")));
@@ -57,13 +57,13 @@ fn findings_and_repairs_are_named_by_constants() {
 }
 
 fn id_modules() -> impl Iterator<Item = String> {
-    let modules = ["model/ids/mod", "rocketmq/ids", "kafka/ids"].into_iter();
-    let files = modules.flat_map(|module| sources(&format!("src/{module}.rs")));
+    let modules = ["model/src/ids/mod", "rocketmq/src/ids", "kafka/src/ids"].into_iter();
+    let files = modules.flat_map(|module| sources(&format!("crates/{module}.rs")));
     files.map(|(_, source)| source)
 }
 
 /// These modules may declare only repairs. A finding that is not in its table would have no effect,
-/// and the build would not check its texts.
+/// and no test would check its texts.
 #[test]
 fn every_id_outside_the_table_of_findings_is_a_repair_with_a_text() {
     let mut ids: Vec<_> = id_modules()
@@ -85,7 +85,7 @@ fn shared_code_names_no_finding_of_a_broker() {
             .collect()
     };
     let [kafka, rocketmq] = ["crates/kafka/src", "crates/rocketmq/src"].map(|broker| {
-        let files = sources(broker).into_iter();
+        let files = sources_without_tests(&[broker]).into_iter();
         files
             .flat_map(|(_, source)| names(&source))
             .collect::<BTreeSet<_>>()
@@ -96,8 +96,8 @@ fn shared_code_names_no_finding_of_a_broker() {
     let mut owned = &kafka ^ &rocketmq;
     owned.retain(|name| table.contains(&format!(" {name} = ")) && !shared.contains(&&**name));
     assert!(owned.contains("K_METADATA_CUT") && owned.contains("LOG_HOLE"));
-    for (path, source) in sources("src") {
-        if !["/kafka/", "/rocketmq/", "/compat", "/ids/"]
+    for (path, source) in sources_without_tests(&PRODUCT) {
+        if !["/kafka/", "/rocketmq/", "/ids/"]
             .iter()
             .any(|part| path.contains(part))
         {
@@ -118,7 +118,7 @@ fn every_step_of_a_fetch_has_a_text() {
 #[test]
 fn texts_are_named_by_constants() {
     let mut found = Vec::new();
-    for (name, source) in sources("src") {
+    for (name, source) in sources_without_tests(&PRODUCT) {
         let literals = literals_after(BEFORE_A_KEY, &source).into_iter();
         found.extend(literals.map(|key| format!("{name}: {key}")));
     }

@@ -1,6 +1,6 @@
 //! Holds the promise that only the `repair` command changes a store.
 
-use super::direction::assert_absent;
+use super::sources::{PRODUCT, assert_absent};
 
 /// The calls that create, change or remove a file or a folder.
 const WRITING_CALLS: [&str; 21] = [
@@ -39,7 +39,7 @@ fn only_the_listed_files_write_to_a_disk() {
         // This creates unnamed files in the system's temporary folder.
         "crates/bytes/src/store/disk/mod.rs",
     ];
-    assert_absent(&["src"], &writers, &WRITING_CALLS);
+    assert_absent(&PRODUCT, &writers, &WRITING_CALLS);
     let only_temporary = &WRITING_CALLS[..WRITING_CALLS.len() - 1];
     assert_absent(&writers[4..], &[], only_temporary);
 }
@@ -47,5 +47,5 @@ fn only_the_listed_files_write_to_a_disk() {
 #[test]
 fn only_the_repair_command_uses_the_store_writer() {
     let users = ["src/bin/storescope/commands/repair/"];
-    assert_absent(&["src"], &users, &["store_writer::"]);
+    assert_absent(&PRODUCT, &users, &["store_writer::"]);
 }

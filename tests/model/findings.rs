@@ -5,7 +5,7 @@
 //! `UPDATE_FINDINGS=1 cargo test --test integration model::` analyses all recorded cases, and
 //! rewrites that file. It never adds a finding to the untested ones.
 
-use crate::architecture::direction::sources;
+use crate::architecture::sources::sources;
 use crate::support::any_case::{all_cases, open};
 use crate::support::{parallel_map, root};
 use serde_json::{Value, json};
@@ -18,7 +18,7 @@ const UNTESTED: &str = "untested";
 /// The number of untested findings. Never raise it: a new finding needs a case or a test.
 const UNTESTED_COUNT: usize = 57;
 
-/// Returns the ids of all findings. The build makes sure that each has a text.
+/// Returns the ids of all findings. Another test makes sure that each has a text.
 fn all_ids() -> BTreeSet<&'static str> {
     let keys = Language::English.texts().map(|(key, _)| key);
     let ids = keys.filter_map(|key| key.strip_prefix("finding."));
@@ -87,7 +87,8 @@ fn update_table(tests: &BTreeMap<String, String>) {
 
 #[test]
 fn every_kind_of_finding_has_a_case_or_a_test_or_is_listed_as_untested() {
-    let tests = BTreeMap::from_iter(sources("tests"));
+    let tests = ["crates", "tests"].into_iter().flat_map(sources);
+    let tests = BTreeMap::from_iter(tests.filter(|(name, _)| name.contains("tests/")));
     if env::var_os("UPDATE_FINDINGS").is_some() {
         update_table(&tests);
     }
@@ -107,7 +108,7 @@ fn every_kind_of_finding_has_a_case_or_a_test_or_is_listed_as_untested() {
     assert_eq!(untested, UNTESTED_COUNT, "lower UNTESTED_COUNT");
 
     let places = BTreeSet::from_iter(rows.iter().map(|(_, place)| *place));
-    let is_case = |place: &&str| *place != UNTESTED && !place.starts_with("tests/");
+    let is_case = |place: &&str| *place != UNTESTED && !place.ends_with(".rs");
     let paths = Vec::from_iter(places.into_iter().filter(is_case));
     let produced = parallel_map(&paths, |path| ids_of_case(path));
     let produced = BTreeMap::from_iter(paths.into_iter().zip(produced));

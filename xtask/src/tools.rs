@@ -86,7 +86,7 @@ const LABORATORY_TASKS: [(&str, &str); 6] = [
     ),
     (
         "matrix",
-        "Compare storescope with every published version, and update docs/releases/ (needs Java and Maven)",
+        "Compare storescope with every published version, and update each broker's releases.tsv (needs Java and Maven)",
     ),
     (
         "live",

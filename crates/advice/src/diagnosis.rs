@@ -13,8 +13,8 @@ use storescope_model::{Finding, Outcome};
 
 /// What is wrong with a store, what that costs, and what to do about it.
 ///
-/// [`Analysis::diagnosis`](storescope_engine::Analysis::diagnosis) builds it. It refers to a plan by its index
-/// in [`Analysis::plans`](storescope_engine::Analysis::plans).
+/// [`Analysis::diagnosis`](storescope_engine::Analysis::diagnosis) builds it. It refers to a plan
+/// by its index in [`Analysis::plans`](storescope_engine::Analysis::plans).
 pub struct Diagnosis {
     pub(super) action: AdvisedAction,
     pub(super) problems: Vec<Problem>,

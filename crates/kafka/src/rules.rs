@@ -2,7 +2,7 @@
 //! Java class and method.
 //!
 //! The simulation checks each rule at the point where the broker decides, and skips the branch if
-//! the rule is disabled. The texts are in [`storescope_language`] under `rule.<id>`. Classes are named
+//! the rule is disabled. The texts are in `storescope-texts` under `rule.<id>`. Classes are named
 //! as in 3.9; in 2.8, most of these methods are in `Log`.
 
 use storescope_model::ids::rule_ids;

@@ -28,7 +28,7 @@ pub enum Severity {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Finding {
-    /// An id such as `file.unknown`. Its text key in [`storescope_language`] is `finding.<id>`.
+    /// An id such as `file.unknown`. Its text key in `storescope-texts` is `finding.<id>`.
     pub id: String,
     pub severity: Severity,
     pub place: Option<Location>,

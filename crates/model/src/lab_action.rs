@@ -2,7 +2,7 @@
 //!
 //! An action describes a fault and its location. The bytes that it changes are computed only when
 //! it is applied, so one action can be removed from a list and the others stay valid.
-//! [`storescope_engine::lab::faults`] translates each action into byte-level [`super::edit::Edit`]s.
+//! `storescope_engine::lab::faults` translates each action into byte-level [`super::edit::Edit`]s.
 
 use serde::{Deserialize, Serialize};
 use storescope_bytes::decode::num::usize_of;

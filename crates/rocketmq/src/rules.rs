@@ -3,7 +3,7 @@
 //!
 //! The simulation checks each rule at the point where the branch is decided. If the rule is
 //! disabled or absent from the release, the branch is not taken. The user-facing texts are in
-//! [`storescope_language`], under `rule.<id>`.
+//! `storescope-texts`, under `rule.<id>`.
 
 use std::collections::BTreeMap;
 use storescope_model::ids::rule_ids;

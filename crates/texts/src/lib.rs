@@ -1,4 +1,5 @@
-//! The texts of storescope. Each key in the TOML files of `data/` has an English and a Chinese text.
+//! The texts of storescope. Each key in the TOML files of `data/` has an English and a Chinese
+//! text.
 //!
 //! Only builds read those files: `storescope-language` compiles the texts in, and the site's build
 //! writes those that the page fetches. [`html`] and [`prose`] serve both that build and the views.

@@ -281,9 +281,9 @@ fn attached_file_handles(data: &JsValue) -> Vec<JsValue> {
     }
 }
 
-/// Wraps the bytes of a file that `static/folder.js` or `crates/site/src/assembly/alone.js` has already read. A
-/// null handle stands for a file that was listed but not opened, and becomes an empty file. Returns
-/// `None` for a `Blob`.
+/// Wraps the bytes of a file that `static/folder.js` or `crates/site/src/assembly/alone.js` has
+/// already read. A null handle stands for a file that was listed but not opened, and becomes an
+/// empty file. Returns `None` for a `Blob`.
 fn file_from_preloaded_handle(handle: &JsValue) -> Option<Rc<dyn ReadAt>> {
     if handle.is_null() {
         return Some(Rc::new(Vec::new()));

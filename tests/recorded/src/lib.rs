@@ -1,4 +1,5 @@
-//! Presents the recorded cases as stores in memory, for the tests of every crate. It knows no broker.
+//! Presents the recorded cases as stores in memory, for the tests of every crate. It knows no
+//! broker.
 
 pub mod archives;
 pub mod auxiliary;

@@ -1,8 +1,8 @@
 //! Embeds the zip file of a capsule (a saved analysis) in the standalone HTML page, and extracts it
 //! again.
 //!
-//! `crates/site/src/assembly/standalone.rs` builds the page with an empty slot, and `crates/site/src/assembly/alone.js` reads
-//! the slot in the browser.
+//! `crates/site/src/assembly/standalone.rs` builds the page with an empty slot, and
+//! `crates/site/src/assembly/alone.js` reads the slot in the browser.
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;

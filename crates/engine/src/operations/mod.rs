@@ -104,8 +104,8 @@ pub(crate) fn preview_startup(store: &Store, options: &RecoveryOptions) -> Optio
 }
 
 /// Returns an early preview of the startup from file names and sizes; see
-/// [`storescope_model::broker::StartupSimulator::preview_startup_from_listing`]. Returns `None` if the files
-/// are not a store, or if the options include edits.
+/// [`storescope_model::broker::StartupSimulator::preview_startup_from_listing`]. Returns `None` if
+/// the files are not a store, or if the options include edits.
 pub(crate) fn preview_from_listing(
     input: Store,
     options: &RecoveryOptions,

@@ -106,7 +106,8 @@ pub fn assert_found(checked: &CheckReport, id: &str, path: &str, offset: u64, le
     );
 }
 
-/// Returns the ids of the warnings and errors. Hazards are tested in `crates/engine/src/tests/rocketmq/hazards.rs`.
+/// Returns the ids of the warnings and errors. Hazards are tested in
+/// `crates/engine/src/tests/rocketmq/hazards.rs`.
 pub fn kinds(checked: &CheckReport) -> BTreeSet<&str> {
     let grave = |finding: &&Finding| {
         finding.severity < Severity::Info && !finding.id.starts_with("hazard-")

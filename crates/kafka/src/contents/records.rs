@@ -2,8 +2,8 @@
 //! read as the selected release reads them, and compressed batches and legacy wrappers are
 //! decompressed. After damage, reading continues at the next intact batch.
 //!
-//! [`super::dump`] exports the same records as JSON lines, and [`storescope_model::contents::filter`] selects
-//! rows.
+//! [`super::dump`] exports the same records as JSON lines, and
+//! [`storescope_model::contents::filter`] selects rows.
 
 use super::anchor::indexed_batch_start;
 use super::inspect;

@@ -31,7 +31,7 @@ pub struct RecoveryOptions {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub edits: Vec<Edit>,
     /// Simulated writes and faults to apply after `edits`. The caller applies them with
-    /// [`storescope_engine::lab::faults::apply_actions`].
+    /// `storescope_engine::lab::faults::apply_actions`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub actions: Vec<SimulatedWriteOrFault>,
     /// The keys of `settings` that come from the broker's settings file, or `None` without such a

@@ -170,7 +170,8 @@ pub trait Salvager {
         false
     }
 
-    /// Divides a plan among the store's directories. See [`storescope_engine::operations::copy_layout`].
+    /// Divides a plan among the store's directories. See
+    /// `storescope_engine::operations::copy_layout`.
     fn split_plan_by_directory<'s>(
         &self,
         store: &'s Store,

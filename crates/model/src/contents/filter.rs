@@ -1,4 +1,4 @@
-//! Filters for the table of messages. [`storescope_view::browse::message_filter`] parses them
+//! Filters for the table of messages. `storescope_view::browse::message_filter` parses them
 //! from the user's input.
 
 use super::rows::{BatchRecord, Message, MessageRow, RowContent, RowFate};

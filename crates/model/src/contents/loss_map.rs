@@ -229,7 +229,7 @@ pub struct LossMap {
     /// The log offset and store time of the last lost message. The diagram's time axis needs this
     /// sample, because recovery reads no timestamps after the truncation point.
     pub last_time: Option<(i64, i64)>,
-    /// The damage of each log in offset order, from [`storescope_engine::Analysis::damaged_ranges`].
+    /// The damage of each log in offset order, from `storescope_engine::Analysis::damaged_ranges`.
     pub damage: Vec<DamagedRange>,
     /// The offsets of the commit log at which fillers have replaced destroyed messages.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

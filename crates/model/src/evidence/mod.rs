@@ -8,7 +8,7 @@
 //! | `redact` | makes redaction a property of types |
 //! | `fields` | says what each field of the evidence holds |
 //!
-//! [`storescope_engine::Analysis::evidence`] computes the evidence.
+//! `storescope_engine::Analysis::evidence` computes the evidence.
 
 pub mod aliases;
 mod fields;

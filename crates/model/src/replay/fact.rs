@@ -16,7 +16,7 @@
 //! `&str` does not convert to a fact; pass a `String`.
 //!
 //! The placeholder in the template decides how a value is formatted (as bytes, a time or hex); see
-//! [`storescope_language::sentence`].
+//! `storescope_language::sentence`.
 
 use super::reserved_names;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};

@@ -2,7 +2,7 @@
 //!
 //! The trace cites rules, and the page explains a step with them. For each rule, a test requires a
 //! case whose result changes when the rule is disabled. The texts for a rule's condition and effect
-//! are in [`storescope_language`], under the rule's id.
+//! are in `storescope-texts`, under the rule's id.
 
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;

@@ -1,5 +1,5 @@
 //! The single recommended action for a store. Every command, the web page and the report get it
-//! from [`storescope_advice::Diagnosis`].
+//! from `storescope_advice::Diagnosis`.
 
 use super::basis::{StatedPremise, Subject};
 use super::claim::StatedClaim;

@@ -1,5 +1,5 @@
 //! Plans: ways to start a broker on a repaired copy of its store, with their expected results.
-//! [`storescope_engine::planner::plans`] finds them.
+//! `storescope_engine::planner::plans` finds them.
 
 use super::advice::AdvisedAction;
 use super::basis::Basis;
@@ -22,7 +22,7 @@ use storescope_bytes::store::{Store, StorePath};
 /// One repair of a copy of a store, which can be applied on its own or together with others.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Repair {
-    /// The id. Its text key in [`storescope_language`] is `remedy.<id>`.
+    /// The id. Its text key in `storescope-texts` is `remedy.<id>`.
     pub id: String,
     pub edits: Vec<Edit>,
     /// The number of damaged messages that the repair restores.
@@ -171,7 +171,7 @@ pub struct Plan {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_optional: bool,
     /// The problems of the store. Only the plan without repairs has them, and only if this version
-    /// of storescope made it. [`storescope_advice::Diagnosis::problems`] lists them for any plans.
+    /// of storescope made it. `storescope_advice::Diagnosis::problems` lists them for any plans.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub problems: Option<Vec<Problem>>,
     /// The lost messages that each group has not consumed yet. It is `None` if the losses are not

@@ -1,4 +1,4 @@
-//! A problem of a store: one cause, with its costs and its remedies. [`storescope_advice`] builds the
+//! A problem of a store: one cause, with its costs and its remedies. `storescope_advice` builds the
 //! problems, and decides everything else from them.
 
 use super::advice::AdvisedAction;

@@ -1,4 +1,4 @@
-//! Parses the tables in `docs/releases`, in which `cargo xtask matrix` records how each published
+//! Parses each broker's `releases.tsv`, in which `cargo xtask matrix` records how each published
 //! release was tested.
 
 use serde::{Deserialize, Serialize};

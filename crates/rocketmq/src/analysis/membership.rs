@@ -2,8 +2,8 @@
 //! with other replicas, and which identity it presents to the controller.
 //!
 //! Two related topics are handled elsewhere. The recovery steps show which part of the log is not
-//! dispatched until the broker has a role, and [`storescope_model::contents::node_pair`] works out how a
-//! replica is truncated to match a given master.
+//! dispatched until the broker has a role, and [`storescope_model::contents::node_pair`] works out
+//! how a replica is truncated to match a given master.
 
 use crate::format::broker_identity::BrokerIdentity;
 use crate::format::layout::{EPOCHS, IDENTITY};

@@ -10,8 +10,8 @@
 //! checkpoints queue entries that were only dispatched. The simulation treats that data as flushed,
 //! which is one of the possible outcomes of a real failure.
 //!
-//! [`storescope_model::lab_action::SurvivingPages`] decides which unflushed pages survive. The index
-//! is treated as flushed, so it can be ahead of the log, as it can after a real failure.
+//! [`storescope_model::lab_action::SurvivingPages`] decides which unflushed pages survive. The
+//! index is treated as flushed, so it can be ahead of the log, as it can after a real failure.
 
 use crate::contents::inspect;
 use crate::format::checkpoint::{Checkpoint, parse_checkpoint};

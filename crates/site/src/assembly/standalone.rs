@@ -1,5 +1,6 @@
 //! Builds the single-file page, `alone.html`, which opens from disk and makes no requests. It
-//! contains an empty element into which the library can put a capsule (`crates/bytes/src/store/in_page.rs`).
+//! contains an empty element into which the library can put a capsule
+//! (`crates/bytes/src/store/in_page.rs`).
 //!
 //! A browser does not let a page on disk fetch anything, not even files in the same folder. So
 //! every file of the site is embedded as text, and `alone.js` gives each of them a URL at run time.

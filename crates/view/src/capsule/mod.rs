@@ -23,7 +23,7 @@
 //! field by field, and the bytes that decide a recovery are usually not valid. Even a checksum
 //! would reveal a short text to a brute-force search.
 //!
-//! [`storescope_engine::analysis`] computes the evidence.
+//! `storescope_engine::analysis` computes the evidence.
 //!
 //! [`Evidence`]: storescope_model::evidence::Evidence
 

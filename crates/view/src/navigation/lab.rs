@@ -2,7 +2,7 @@
 //! simulated faults, offers further ones, and implements undo and redo.
 //!
 //! The applied and the undone actions are part of the route (the state in the URL), so a link
-//! reproduces both. [`storescope_engine::lab::faults`] applies the actions to the store's bytes.
+//! reproduces both. `storescope_engine::lab::faults` applies the actions to the store's bytes.
 
 use super::route::Route;
 use crate::common::broker_terms;

@@ -368,8 +368,8 @@ fn summarise(
     }
 }
 
-/// Diagnoses and words a result that comes without an [`Analysis`](storescope_engine::Analysis). `plans` are
-/// `None` if the store has not been assessed. See [`Diagnosed::summary`].
+/// Diagnoses and words a result that comes without an [`Analysis`](storescope_engine::Analysis).
+/// `plans` are `None` if the store has not been assessed. See [`Diagnosed::summary`].
 pub fn summary(
     outcome: &Outcome,
     plans: Option<&[Plan]>,
@@ -392,7 +392,8 @@ pub(crate) fn summary_with_commands(
     })
 }
 
-/// Diagnoses a result that comes without an [`Analysis`](storescope_engine::Analysis), and passes it to `view`.
+/// Diagnoses a result that comes without an [`Analysis`](storescope_engine::Analysis), and passes
+/// it to `view`.
 pub(crate) fn with_diagnosis<T>(
     outcome: &Outcome,
     plans: Option<&[Plan]>,

@@ -1,5 +1,5 @@
-//! Extracts the page's files from the single-file build (`crates/site/src/assembly/standalone.rs`), which embeds
-//! each of them as gzip in base64.
+//! Extracts the page's files from the single-file build (`crates/site/src/assembly/standalone.rs`),
+//! which embeds each of them as gzip in base64.
 
 use super::nodes::ServedNodes;
 use base64::Engine;

@@ -1,5 +1,5 @@
-//! Operates every figure of the essays, and the random exercise. `crates/engine/src/tests/course/figures.rs` checks
-//! the numbers in the captions.
+//! Operates every figure of the essays, and the random exercise.
+//! `crates/engine/src/tests/course/figures.rs` checks the numbers in the captions.
 
 use e2e::{Browser, Page, Result};
 use flate2::{Compression, write::GzEncoder};

@@ -70,7 +70,7 @@ impl Table {
 }
 
 fn path(broker: Broker) -> PathBuf {
-    workspace::root().join(format!("docs/releases/{}.tsv", broker.name()))
+    workspace::root().join(format!("crates/{}/releases.tsv", broker.name()))
 }
 
 fn number(release: &str) -> Vec<u32> {

@@ -1,5 +1,5 @@
-//! Packs the sources from which `cargo install` builds the program and its page. Cargo's own package
-//! of `storescope` cannot do that, because it lacks the other crates.
+//! Packs the sources from which `cargo install` builds the program and its page. Cargo's own
+//! package of `storescope` cannot do that, because it lacks the other crates.
 
 use crate::{Result, workspace};
 use flate2::{Compression, write::GzEncoder};

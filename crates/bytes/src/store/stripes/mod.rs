@@ -41,7 +41,7 @@ pub trait RecordScanner: Send + Sync {
     fn scan_records(&self, buffer: ScanBuffer<'_>, output: &mut Vec<u8>) -> ScanProgress;
 
     /// Serializes the scanner, so that a web worker can rebuild it with
-    /// [`storescope_engine::input::deserialize_scanner`].
+    /// `storescope_engine::input::deserialize_scanner`.
     fn serialize_for_worker(&self) -> String;
 
     /// Returns true if the output for a record depends only on that record's bytes. The scan then

@@ -1,4 +1,5 @@
-//! What the engine makes of RocketMQ's stores. `surprises` documents unexpected behaviour of the broker.
+//! What the engine makes of RocketMQ's stores. `surprises` documents unexpected behaviour of the
+//! broker.
 
 mod auxiliary;
 mod check;

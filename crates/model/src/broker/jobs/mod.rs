@@ -20,9 +20,9 @@ pub use simulate::StartupSimulator;
 ///
 /// Five methods are required: `info`, `is_store`, `simulate_startup`, `check_integrity` and
 /// `search_messages`. The default of an analysis returns an error for which
-/// [`is_unsupported`](storescope_bytes::store::ReadError::is_unsupported) is true, because an empty result
-/// would be read as "nothing is lost". The default of an optional feature, such as a preview or a
-/// repair, returns an empty result.
+/// [`is_unsupported`](storescope_bytes::store::ReadError::is_unsupported) is true, because an empty
+/// result would be read as "nothing is lost". The default of an optional feature, such as a preview
+/// or a repair, returns an empty result.
 pub trait BrokerModel:
     StoreDetector
     + StartupSimulator

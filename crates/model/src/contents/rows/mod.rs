@@ -27,7 +27,7 @@ use crate::Facts;
 use serde::{Deserialize, Serialize};
 
 /// A localizable explanation: a text id and its arguments. For a problem with a row, the key in
-/// [`storescope_language`] is `row.<id>`.
+/// `storescope-texts` is `row.<id>`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Explanation {
     pub id: String,

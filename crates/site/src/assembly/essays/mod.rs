@@ -1,8 +1,8 @@
 //! Writes each essay as a page of its own for each language, which needs no script to be read.
 //!
-//! The templates beside this file hold the first frame of every figure. `crates/engine/src/tests/course/pages.rs`
-//! records them from the simulation and checks them, so that this step needs no build of the
-//! library. The paragraphs are filled in here.
+//! The templates beside this file hold the first frame of every figure.
+//! `crates/engine/src/tests/course/pages.rs` records them from the simulation and checks them, so
+//! that this step needs no build of the library. The paragraphs are filled in here.
 
 use crate::Result;
 use base64::{Engine, prelude::BASE64_STANDARD};

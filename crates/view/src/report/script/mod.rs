@@ -80,7 +80,7 @@ pub fn script(
 }
 
 /// Generates the script for a plan, and reads the files that it will copy. `location` is as in
-/// [`storescope_engine::operations::copy_layout`].
+/// `storescope_engine::operations::copy_layout`.
 pub fn script_for_layout(
     plan: &Plan,
     as_it_is: &ExpectedPlanResult,

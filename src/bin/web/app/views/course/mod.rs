@@ -1,7 +1,7 @@
 //! The course: two essays whose figures the reader operates, and the exercises.
 //!
-//! The route holds the state of every figure, a worker simulates it, and `view_model::essay` draws
-//! the frames that the worker returns.
+//! The route holds the state of every figure, a worker simulates it, and `storescope_view::essay`
+//! draws the frames that the worker returns.
 
 pub mod contents;
 mod elements;
