@@ -8,7 +8,7 @@ use storescope_model::ids;
 use storescope_model::result::advice::AdvisedAction;
 use storescope_model::result::problem::{Problem, Remedy};
 
-/// The headline "no message will be lost" needs this value, which only [`Grounds::all_clear`]
+/// The headline "no message will be lost" needs this value, which only `Grounds::all_clear`
 /// creates.
 pub struct AllClear(());
 

@@ -4,12 +4,12 @@
 //! | module | purpose |
 //! |---|---|
 //! | [`varint`] | decodes integers and length-prefixed slices |
-//! | [`record_log`] | reads the record format of the manifest and the write-ahead logs |
-//! | [`manifest`] | lists the column families and their tables |
-//! | [`block`] | decompresses and decodes one block of sorted keys |
-//! | [`table`] | reads `*.sst` files, which hold blocks and an index |
+//! | `record_log` | reads the record format of the manifest and the write-ahead logs |
+//! | `manifest` | lists the column families and their tables |
+//! | `block` | decompresses and decodes one block of sorted keys |
+//! | `table` | reads `*.sst` files, which hold blocks and an index |
 //! | [`write_ahead`] | replays `*.log` files, which hold the writes that are not flushed yet |
-//! | [`entries`] | merges tables and logs in key order |
+//! | `entries` | merges tables and logs in key order |
 //!
 //! Source: `DBImpl::Recover`, `VersionSet::Recover`, as of RocksDB 8.4, which RocketMQ 5 bundles.
 //! Keys and values are opaque here. Merge operators, blobs and partitioned indexes, which RocketMQ

@@ -78,7 +78,7 @@ impl Analysis {
     }
 
     /// Counts the intact messages in the files that `steps` name. After those steps, that is
-    /// [`IntactMessages::remaining`].
+    /// `IntactMessages::remaining`.
     pub fn intact_messages_in_files_of(&self, steps: &[Edit]) -> Result<u64, ReadError> {
         let mut count = 0u64;
         self.visit_intact(self.store(), &EditedRanges::of(steps), &mut |entry| {

@@ -63,7 +63,7 @@ pub(crate) fn compare_peers(peers: &mut [&mut dyn Peer]) -> Result<ReplicaCompar
     compare_remaining_peers(peers, &BTreeSet::new())
 }
 
-/// Like [`compare_peers`], if the nodes with the IDs in `gone` will never return with their data.
+/// Like `compare_peers`, if the nodes with the IDs in `gone` will never return with their data.
 pub fn compare_remaining_peers(
     peers: &mut [&mut dyn Peer],
     gone: &BTreeSet<String>,

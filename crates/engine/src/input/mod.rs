@@ -30,6 +30,7 @@ pub(crate) use host::misplacement;
 pub use installation::{JAR_FOLDERS, installed_version, read_conf_with_broker};
 pub(crate) use nodes::{NamedFile, files_named_as_summaries};
 pub use scanners::deserialize_scanner;
+#[cfg(not(target_arch = "wasm32"))]
 pub(crate) use settings_file::NEARBY_SETTINGS;
 pub use storescope_kafka::open::installation::version_in_confluent_platform;
 pub use storescope_kafka::options::file::PROVIDED as UNKNOWN_VALUE;

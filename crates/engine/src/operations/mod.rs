@@ -153,7 +153,7 @@ pub(crate) fn count_losses(
 }
 
 impl BrokerList<'_> {
-    /// Like [`losses`], for this list of brokers.
+    /// Like `losses`, for this list of brokers.
     pub fn losses(
         self,
         original: &Store,

@@ -147,7 +147,7 @@ fn bytes_to_copy(header: &BatchHeader, size: usize) -> usize {
 }
 
 /// Scans a slice of a segment for v2 batches with a valid checksum. For each it outputs a flag byte
-/// for [`VerifiedBatches::has_record_for_every_offset`], and the header.
+/// for `VerifiedBatches::has_record_for_every_offset`, and the header.
 #[derive(Clone, Copy, Default)]
 pub struct BatchScanner {
     /// Whether compressed batches are decoded too. That is many times slower than verifying them,

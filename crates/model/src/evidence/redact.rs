@@ -1,6 +1,6 @@
 //! Makes redaction a property of types.
 //!
-//! `String` does not implement [`Redact`], and [`redactions`] must list every field of a type. A
+//! `String` does not implement [`Redact`], and `redactions` must list every field of a type. A
 //! new field, at any depth, therefore does not compile until its author has said what it holds.
 
 use super::aliases::Aliases;

@@ -103,7 +103,7 @@ pub(crate) fn json(comparison: &ReplicaComparison) -> serde_json::Value {
     })
 }
 
-/// Like [`json`], with these words and these steps.
+/// Like `json`, with these words and these steps.
 pub fn json_of(words: &ClusterWords<'_>, steps: &[DescribedStep]) -> serde_json::Value {
     let summary = words.summary_with(words.headline(), steps.to_vec());
     let (comparison, steps) = (words.diagnosis.comparison, summary.stated_steps());

@@ -27,7 +27,7 @@ pub struct Lesson {
     pub happened: LocalizedText,
     pub ask: LocalizedText,
     /// A JSON pointer to the answer in the output of `storescope recover --json`, such as
-    /// `/losses/cut`. A pointer that starts with [`CONSUMER_OFFSETS_PREFIX`] refers to the output
+    /// `/losses/cut`. A pointer that starts with `CONSUMER_OFFSETS_PREFIX` refers to the output
     /// of `storescope offsets --json`. Pointers that are joined by ` + ` give the sum of their
     /// numbers.
     pub answer: String,

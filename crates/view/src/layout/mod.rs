@@ -8,9 +8,9 @@
 //! | [`selection`] | The selected step and keyboard navigation. |
 //! | [`story`] | A recovery in about eight chapters. |
 //! | [`animation`] | The frames of the playback. |
-//! | [`step_changes`] | What a step changed on the map. |
+//! | `step_changes` | What a step changed on the map. |
 //! | [`log_bars`] | The verified, skipped and truncated parts of the log. |
-//! | [`lanes`] | The order of the queues. |
+//! | `lanes` | The order of the queues. |
 //! | [`timeline`] | What all steps share. |
 //! | [`lane_filter`] | The filter, sort order and pins for the queue rows. |
 //! | [`map_table`] | The map as a table of exact numbers. |

@@ -13,7 +13,7 @@
 //! | [`plans`] | Repair plans and their side effects. |
 //! | [`startup_time`] | How long startup takes. |
 //! | [`preview`] | The preview that is shown while the log is scanned. |
-//! | [`verdict`] | Whether the broker starts, and what is truncated or lost. |
+//! | `verdict` | Whether the broker starts, and what is truncated or lost. |
 //! | [`reconcile`] | How a view's own figures relate to the summary's. |
 //! | [`overview`] | Data that needs a pass over all steps or files. |
 

@@ -45,7 +45,7 @@ impl Polynomial for Castagnoli {
 }
 
 /// Computes CRC-32, as used by zip, gzip and `java.util.zip.CRC32`.
-pub(crate) fn crc32(bytes: &[u8]) -> u32 {
+pub fn crc32(bytes: &[u8]) -> u32 {
     crc_by_folding::<Ieee>(bytes)
 }
 

@@ -34,7 +34,7 @@ use std::sync::Arc;
 /// so that it can be passed between web workers unchanged.
 pub trait RecordScanner: Send + Sync {
     /// Guesses where the first record starts in `bytes`, which are at file offset `offset`. It may
-    /// examine up to [`HEADER_BYTES`] bytes of a record.
+    /// examine up to `HEADER_BYTES` bytes of a record.
     fn find_first_record(&self, bytes: &[u8], offset: u64) -> Option<usize>;
 
     /// Scans the valid records at the start of `buffer`, and appends a summary of them to `output`.

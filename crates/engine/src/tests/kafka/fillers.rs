@@ -51,7 +51,6 @@ fn marker(offset: i64, padding: usize) -> Vec<u8> {
         timestamp: 1000,
         key: Some(vec![0, 0, 0, 1]),
         value: Some(vec![0; 6 + padding]),
-        ..Record::default()
     };
     encode_batch(&fields, &[record])
 }

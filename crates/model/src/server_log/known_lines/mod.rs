@@ -1,6 +1,6 @@
 //! Reads the TOML tables of known lines, and holds those that are the same for all brokers.
 //!
-//! A table is a sequence of `[[line]]` entries, whose keys are the fields of [`Row`]. Of several
+//! A table is a sequence of `[[line]]` entries, whose keys are the fields of `Row`. Of several
 //! causes that match a log entry, the first one explains it, so the order matters.
 //!
 //! ```toml
