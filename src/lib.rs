@@ -34,11 +34,11 @@
 //! # Guarantees
 //!
 //! - The same files and options give the same outcome, byte for byte, natively and in WebAssembly.
-//! - The library prints nothing and does not read the clock. Only `store::disk` opens paths. The
-//!   only global state is the set of texts that the web page loads into `language`.
-//! - The library never writes to input files. Every write goes to a `store::overlay::Overlay`.
+//! - The library prints nothing and does not read the clock. Only [`Analysis::open`] and its
+//!   like open paths. The only global state is the set of texts that the web page loads.
+//! - The library never writes to input files. Every write goes to a [`types::Overlay`].
 //! - Damage in a store is a result, not an error. A file that cannot be read gives a
-//!   `store::ReadError`.
+//!   [`types::ReadError`].
 //! - The library does not panic. Lints deny unchecked indexing, arithmetic and unwrapping.
 
 pub mod advice;

@@ -12,7 +12,7 @@ fn a_missing_path_is_named_in_the_error() {
 
 #[test]
 fn a_directory_without_a_store_has_no_verdict() {
-    let directory = tempfile::tempdir().unwrap();
+    let directory = tempfile::tempdir_in(fixtures::scratch_folder()).unwrap();
     std::fs::write(directory.path().join("notes.txt"), "not a store").unwrap();
     let analysis = Analysis::open(directory.path(), &RecoveryOptions::default()).unwrap();
     let outcome = analysis.outcome(&mut |_| {}).unwrap();

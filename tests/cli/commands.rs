@@ -350,7 +350,7 @@ fn a_report_is_written_where_asked_and_never_into_the_store() {
 /// The `broker.conf` may be next to the store or given as an option. `--set` overrides both.
 #[test]
 fn a_broker_conf_gives_settings() {
-    let folder = std::env::temp_dir().join(format!("storescope-conf-{}", std::process::id()));
+    let folder = fixtures::scratch_folder().join(format!("storescope-conf-{}", std::process::id()));
     let _ = std::fs::remove_dir_all(&folder);
     let store = folder.join("store");
     std::fs::create_dir_all(&store).unwrap();

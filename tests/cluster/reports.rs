@@ -73,7 +73,7 @@ fn a_report_is_written_into_no_node() {
 fn the_report_of_a_folder_covers_its_nodes_unless_one_is_chosen() {
     let mut cluster = Cluster::unpack("kafka-all-short");
     cluster.nodes = vec![".".to_owned()];
-    let folder = tempfile::tempdir().unwrap();
+    let folder = tempfile::tempdir_in(fixtures::scratch_folder()).unwrap();
     let file = folder.path().join("report.md").display().to_string();
     let text = report(&cluster, &file, "");
     assert!(
@@ -158,7 +158,7 @@ fn equal_nodes_get_the_precautions_that_each_would_get_alone() {
 #[test]
 fn an_incomplete_archive_of_nodes_is_reported() {
     let archive = fs::read(cases().join("cluster/kafka-all-short.tar.zst")).unwrap();
-    let folder = tempfile::tempdir().unwrap();
+    let folder = tempfile::tempdir_in(fixtures::scratch_folder()).unwrap();
     let file = folder.path().join("nodes.tar.zst");
     fs::write(&file, &archive[..archive.len() * 9 / 10]).unwrap();
     let output = run("replicas --json", &file, &[]);

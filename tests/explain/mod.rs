@@ -185,7 +185,7 @@ fn an_error_without_a_known_cause_is_called_unknown() {
 
 #[test]
 fn a_cause_in_one_file_replaces_the_symptom_in_another() {
-    let folder = tempfile::tempdir().unwrap();
+    let folder = tempfile::tempdir_in(fixtures::scratch_folder()).unwrap();
     let cause = "ERROR main - load C:\\store\\config\\topics.json Failed\ncom.alibaba.fastjson.JSONException: syntax error\n\tat org.apache.rocketmq.common.ConfigManager.loadBak(ConfigManager.java:1)";
     let paths = [("console.txt", SHUTDOWN_TRACE), ("broker.log", cause)].map(|(name, text)| {
         let path = folder.path().join(name);
@@ -212,7 +212,7 @@ fn other_text_is_refused() {
 
 #[test]
 fn a_mere_mention_makes_a_log_only_of_text_that_is_given_as_one() {
-    let folder = tempfile::tempdir().unwrap();
+    let folder = tempfile::tempdir_in(fixtures::scratch_folder()).unwrap();
     let notes = folder.path().join("notes.txt");
     fs::write(&notes, "buy a book about kafka").unwrap();
     assert_eq!(alarms(&explain_path(&notes)), ["unknown"]);

@@ -131,7 +131,7 @@ fn an_older_startup_resolves_nothing_if_the_newest_line_is_first() {
 #[test]
 fn rotated_files_are_one_log_and_other_files_are_not() {
     for (older, is_resolved) in [("server.log.2026-03-01-09", true), ("other.log", false)] {
-        let folder = tempfile::tempdir().unwrap();
+        let folder = tempfile::tempdir_in(fixtures::scratch_folder()).unwrap();
         fs::write(folder.path().join(older), LOCKED).unwrap();
         let current = [LAUNCH, LOADING, STARTED].concat();
         fs::write(folder.path().join("server.log"), current).unwrap();

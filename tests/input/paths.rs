@@ -247,7 +247,7 @@ fn an_empty_pipe_is_said_to_be_empty() {
 #[cfg(target_os = "linux")]
 #[test]
 fn a_zstd_window_beyond_the_memory_is_refused() {
-    let folder = tempfile::tempdir().unwrap();
+    let folder = tempfile::tempdir_in(fixtures::scratch_folder()).unwrap();
     // The frame asks for a window of 2 GiB, and has 3 GiB of zeros.
     let frame = [
         &b"\x28\xb5\x2f\xfd\x00\xa8"[..],
@@ -478,7 +478,7 @@ fn an_answer_can_go_to_the_null_device_or_to_standard_output() {
 
 #[test]
 fn a_store_with_more_segments_than_the_default_limit_of_open_files_gets_a_note() {
-    let folder = tempfile::tempdir().unwrap();
+    let folder = tempfile::tempdir_in(fixtures::scratch_folder()).unwrap();
     let partition = folder.path().join("orders-0");
     fs::create_dir(&partition).unwrap();
     for (offsets, is_noted) in [(0..10, false), (10..4096, true)] {

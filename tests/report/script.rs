@@ -232,7 +232,7 @@ fn an_interrupted_script_says_not_to_start_the_broker() {
 
 #[test]
 fn a_step_cannot_lead_out_of_the_copy() {
-    let folder = tempfile::tempdir().unwrap();
+    let folder = tempfile::tempdir_in(fixtures::scratch_folder()).unwrap();
     let [store, notes] = ["store", "notes"].map(|name| folder.path().join(name));
     fs::create_dir(&store).unwrap();
     fs::write(&notes, "keep").unwrap();

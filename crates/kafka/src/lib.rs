@@ -42,17 +42,20 @@ mod format;
 mod history;
 mod ids;
 mod known_lines;
-pub mod open;
-pub mod options;
+mod open;
+mod options;
 mod rehearsal;
 mod release;
 mod repairs;
 mod rules;
 mod salvage;
-pub mod startup;
+mod startup;
 #[cfg(test)]
 mod tests;
 mod topics;
 mod writing;
 
 pub use broker::Kafka;
+pub use open::installation::version_in_confluent_platform;
+pub use options::file::PROVIDED as UNKNOWN_VALUE;
+pub use startup::parallel_crc::BatchScanner;

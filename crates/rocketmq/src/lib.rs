@@ -66,10 +66,12 @@ mod release;
 mod repairs;
 mod rules;
 mod salvage;
-pub mod startup;
+mod startup;
 #[cfg(test)]
 mod tests;
 mod timer;
 mod writing;
 
 pub use broker::RocketMq;
+pub use startup::queues::unit_summary::QueueFileScanner;
+pub use startup::record::summary::IntactRecordScanner;

@@ -14,7 +14,7 @@ impl TempDir {
         static MADE: AtomicUsize = AtomicUsize::new(0);
         let nth = MADE.fetch_add(1, Ordering::Relaxed);
         let folder = format!("storescope-{}-{nth}-{name}", std::process::id());
-        let folder = std::env::temp_dir().join(folder);
+        let folder = fixtures::scratch_folder().join(folder);
         let _ = std::fs::remove_dir_all(&folder);
         std::fs::create_dir_all(&folder)?;
         write(&folder);

@@ -32,8 +32,8 @@ pub(crate) use nodes::{NamedFile, files_named_as_summaries};
 pub use scanners::deserialize_scanner;
 #[cfg(not(target_arch = "wasm32"))]
 pub(crate) use settings_file::NEARBY_SETTINGS;
-pub use storescope_kafka::open::installation::version_in_confluent_platform;
-pub use storescope_kafka::options::file::PROVIDED as UNKNOWN_VALUE;
+pub use storescope_kafka::UNKNOWN_VALUE;
+pub use storescope_kafka::version_in_confluent_platform;
 
 use storescope_bytes::decode::num::usize_of;
 use storescope_bytes::decode::text;

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 use storescope_bytes::store::find::DataEndScanner;
 use storescope_bytes::store::stripes::RecordScanner;
-use storescope_kafka::startup::parallel_crc::BatchScanner;
-use storescope_rocketmq::startup::queues::unit_summary::QueueFileScanner;
-use storescope_rocketmq::startup::record::summary::IntactRecordScanner;
+use storescope_kafka::BatchScanner;
+use storescope_rocketmq::IntactRecordScanner;
+use storescope_rocketmq::QueueFileScanner;
 
 /// Rebuilds the scanner with which a worker validates its part of a file, from the text that
 /// [`RecordScanner::serialize_for_worker`] produced.

@@ -1,10 +1,11 @@
 //! Serializes the evidence (the analysis results) for a capsule, and migrates evidence from older
 //! capsules to the current version.
 //!
-//! The evidence is MessagePack with named fields. `tests/capsule/evidence-schema.txt` lists every
-//! field of the current version with its type, and a test fails unless exactly these are written.
-//! A new field needs `#[serde(default)]` and a run with `UPDATE_SCHEMA=1`. Any other change needs a
-//! migration at the end of [`MIGRATIONS`], which also raises [`VERSION`].
+//! The evidence is MessagePack with named fields.
+//! `crates/engine/src/tests/capsule/evidence-schema.txt` lists every field of the current version
+//! with its type, and a test fails unless exactly these are written. A new field needs
+//! `#[serde(default)]` and a run with `UPDATE_SCHEMA=1`. Any other change needs a migration at the
+//! end of [`MIGRATIONS`], which also raises [`VERSION`].
 
 use rmpv::Value;
 use serde::de::DeserializeOwned;

@@ -82,7 +82,7 @@ fn the_stored_fields_equal_the_schema() {
         found.push(fields_of(&case.store(), &case.recovery_options()));
     }
     let written: BTreeSet<String> = found.into_iter().flatten().collect();
-    let file = root().join("tests/capsule/evidence-schema.txt");
+    let file = root().join("crates/engine/src/tests/capsule/evidence-schema.txt");
     if std::env::var_os("UPDATE_SCHEMA").is_some() {
         fs::write(
             &file,

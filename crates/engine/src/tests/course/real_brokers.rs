@@ -31,7 +31,7 @@ fn scenes(essay: Essay) -> Vec<Scene> {
 }
 
 fn run_real_broker(scene: &Scene, store: &Store, options: &RecoveryOptions) -> Value {
-    let folder = tempfile::tempdir().unwrap();
+    let folder = tempfile::tempdir_in(fixtures::scratch_folder()).unwrap();
     let (files, golden) = (
         folder.path().join("store"),
         folder.path().join("golden.json"),
