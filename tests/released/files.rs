@@ -10,6 +10,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Output;
+use storescope_language::Language;
 
 /// The name in `expected.json`, the archive and the broker's version.
 const STORES: [(&str, &str, &str); 5] = [
@@ -217,4 +218,11 @@ fn released_json_members_csv_columns_and_results_remain() {
             assert_ne!(compared.status.code(), Some(3), "{name}: {compared:?}");
         }
     }
+}
+
+#[test]
+fn a_finding_that_only_saved_results_have_is_still_worded() {
+    let id = "positions-in-rocksdb";
+    let text = Language::English.find(&format!("finding.{id}")).unwrap();
+    assert!(text.starts_with("The committed offsets are unknown."));
 }

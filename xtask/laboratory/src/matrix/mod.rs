@@ -2,7 +2,7 @@
 //! scenarios and on fresh seeds. Each release gets one line in a [`table`].
 //!
 //! Each broker's `release.rs` lists the releases that storescope calls tested.
-//! `tests/architecture/releases.rs` checks them against the tables.
+//! `tests/recorded/src/releases.rs` checks them against the tables.
 
 mod published;
 mod table;

@@ -22,6 +22,7 @@ use storescope_view::capsule;
 use storescope_view::capsule::open::Capsule;
 use storescope_view::capsule::pack::PackedCapsule;
 use storescope_view::report::{Format, ReportOptions, report};
+use storescope_view::text;
 
 /// The time at which the capsules are made and the broker would start.
 const NOW: i64 = 1_766_000_000_000;
@@ -67,7 +68,8 @@ fn analysis_results(opened: &OpenedStore, asked: &RecoveryOptions) -> [Value; 4]
     let positions = operations::consumer_offsets(store, &started, &asked).unwrap();
     let analysis = Analysis::new(opened.clone(), &asked, scope);
     let plans = analysis.plans(&mut drop).unwrap();
-    let outcome = without_forecast(analysis.outcome(&mut drop).unwrap());
+    let mut outcome = without_forecast(analysis.outcome_without_retention(&mut drop).unwrap());
+    text::fill_sentences(&mut outcome);
     [
         serde_json::from_str(&outcome.to_json()).unwrap(),
         serde_json::to_value(losses).unwrap(),

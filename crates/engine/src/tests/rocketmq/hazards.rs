@@ -155,8 +155,10 @@ impl RecoveredCase {
     }
 }
 
+/// Returns the number of simulated rule sets.
 fn release_count() -> usize {
-    BTreeSet::from_iter(analysed::cases().into_iter().map(|case| case.release)).len()
+    let outcome = analysed::shared_outcome(&analysed::case("clean-shutdown"));
+    outcome.broker.releases.len()
 }
 
 #[test]

@@ -90,13 +90,14 @@ fn foreign_files_are_no_limit() {
 #[test]
 fn code_reads_every_simulated_setting_of_both_brokers() {
     for broker in ["rocketmq", "kafka"] {
-        let folder = root().join("src").join(broker);
+        let folder = root().join(format!("crates/{broker}/src"));
         let mut code = String::new();
         for entry in WalkDir::new(&folder).into_iter().map(Result::unwrap) {
             let path = entry.path();
             // RocketMQ's `file.rs` names settings only to give their types and versions.
             if path.extension().is_some_and(|extension| extension == "rs")
-                && !path.ends_with("rocketmq/options/file.rs")
+                && !path.ends_with("rocketmq/src/options/file.rs")
+                && !path.starts_with(folder.join("tests"))
             {
                 let text = fs::read_to_string(path).unwrap();
                 code.extend(text.split("#[cfg(test)]\nmod tests").next());

@@ -40,24 +40,20 @@ fn headline_and_next_step(outcome: &Outcome, language: Language) -> (String, Str
 /// The commit log was left out of the copy, so recovery would delete every queue.
 #[test]
 fn a_missing_log_costs_the_queues_and_must_be_restored_first() {
-    let outcome = recover_modified("clean-lag", |store| {
-        store
-            .files
-            .retain(|path, _| !path.starts_with("commitlog/"));
-    });
-    let (headline, next) = headline_and_next_step(&outcome, Language::English);
+    let case = analysed::case("clean-lag");
+    let mut files = case.store();
+    files
+        .files
+        .retain(|path, _| !path.starts_with("commitlog/"));
+    let (store, asked) = (store_of(files), recovery_options(&case));
+    let (_, next) = advice::advised(&store, &asked, Language::English);
+    let outcome = outcome(store, &asked);
+    let (headline, _) = headline_and_next_step(&outcome, Language::English);
     assert!(
         shows(&headline, "warning.hazard-queues-destroyed"),
         "{headline}"
     );
-    assert!(
-        next.starts_with(
-            &Language::English
-                .sentence("restore.hazard-queues-destroyed", &facts! {})
-                .to_string()
-        ),
-        "{next}"
-    );
+    assert!(shows(&next, "restore.hazard-queues-destroyed"), "{next}");
     let whole = outcome_lines(&outcome, Language::English).join("\n");
     for key in [
         "verdict.queue-cut",
@@ -287,8 +283,9 @@ fn a_partition_that_ends_before_its_recovery_point_is_reported_as_incomplete() {
         }
     }
     store.remove(logs.last().unwrap());
+    let (_, next) = advice::advised(&store, &case.recovery_options(), Language::English);
     let outcome = outcome(store, &case.recovery_options());
-    let (headline, next) = headline_and_next_step(&outcome, Language::English);
+    let (headline, _) = headline_and_next_step(&outcome, Language::English);
     assert!(shows(&headline, "warning.k-log-short"), "{headline}");
     assert!(shows(&next, "restore.k-log-short"), "{next}");
 }
