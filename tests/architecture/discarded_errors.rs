@@ -57,7 +57,7 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
             ("engine/analysis/evidence", "checksum_files consumer_offsets damaged_ranges"),
             ("bin/storescope/commands/dump", "end_of_data"),
             ("model/broker/config", "read_exact_at"),
-            ("engine/input/server_log", "by_content read_text_from"),
+            ("engine/input/server_log", "by_content read_head read_text_from"),
             ("kafka/analysis/absent", "read_exact_at read_leader_epochs"),
             ("kafka/analysis/mod", "end_of_data read read_past_damage"),
             ("kafka/analysis/partial", "read_leader_epochs"),

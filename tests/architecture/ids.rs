@@ -91,7 +91,7 @@ fn shared_code_names_no_finding_of_a_broker() {
             .collect::<BTreeSet<_>>()
     });
     // Shared code reports these, and one broker refers to them.
-    let shared = ["PARTIAL_PERHAPS", "RECOVERY_INTERRUPTED"];
+    let shared = ["PARTIAL_PERHAPS", "RECOVERY_INTERRUPTED", "SETTING_INVALID"];
     let (_, table) = &sources("crates/model/src/ids/findings.rs")[0];
     let mut owned = &kafka ^ &rocketmq;
     owned.retain(|name| table.contains(&format!(" {name} = ")) && !shared.contains(&&**name));

@@ -89,7 +89,12 @@ impl Host {
             .unwrap();
         let of_kind = records.into_iter().filter(|record| record.kind == kind);
         of_kind
-            .map(|record| record.fields.into_iter().collect())
+            .map(|record| {
+                let fields = record.fields.into_iter();
+                fields
+                    .map(|(path, field)| (path.replace("value.", ""), field))
+                    .collect()
+            })
             .collect()
     }
 

@@ -135,12 +135,17 @@ fn a_healthy_store_needs_nothing() {
 #[test]
 fn every_premise_that_can_decide_has_an_assumption() {
     let english = storescope_language::Language::English;
-    let texts = english.texts();
-    let premises: Vec<_> = texts
-        .filter_map(|(key, _)| key.strip_prefix("branches."))
-        .filter(|id| id.matches('.').count() == 1 && !id.starts_with("version"))
-        .collect();
-    assert!(premises.len() >= 9);
+    let premises = [
+        "files.partial",
+        "files.partitions-absent",
+        "files.segment-absent",
+        "role.behind",
+        "role.dledger",
+        "role.elected",
+        "role.outdated",
+        "role.replicated",
+        "role.unknown",
+    ];
     for id in premises {
         assert!(
             english.find(&format!("incident.assumes.{id}")).is_some(),

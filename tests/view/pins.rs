@@ -130,8 +130,9 @@ fn check_redaction(page: &Page<'_>, shown: &Summary, plans: &[Plan]) -> Result<(
         );
     }
     let [named, aliased] = [&named, &aliased].map(|svg| figures_in(svg));
+    // A real name can be so long that it leaves no room for a label.
     ensure!(
-        named == aliased,
+        named.iter().all(|text| aliased.contains(text)),
         "redaction turns {named:?} into {aliased:?}"
     );
     Ok(())

@@ -276,6 +276,8 @@ pub(crate) fn plain_text(sentence: &Sentence) -> String {
 mod tests {
     use super::*;
     use crate::fixture;
+    use storescope_model::result::losses::LossCount;
+    use storescope_model::result::outcome::EndKind;
 
     #[test]
     fn the_text_begins_with_the_verdict_and_ends_with_the_last_step() {
@@ -286,6 +288,27 @@ mod tests {
         assert!(text[0].starts_with("The broker will start."), "{text:?}");
         let last = outcome.trace.steps.last().unwrap();
         assert!(text.last().unwrap().contains(&*last.rule), "{text:?}");
+    }
+
+    #[test]
+    fn the_verdict_says_what_is_truncated_or_lost_or_that_the_startup_fails() {
+        let mut outcome = fixture::crashed_outcome();
+        let says =
+            |outcome: &Outcome, words| verdict_lines(outcome, Language::English)[0].contains(words);
+        assert!(says(
+            &outcome,
+            "The broker will start. Startup would truncate 200"
+        ));
+        outcome.losses = Some(LossCount {
+            cut: 1,
+            unreachable: 3,
+            readable: 4,
+            ..LossCount::default()
+        });
+        assert!(says(&outcome, "would lose 4\u{a0}messages"));
+        outcome.end.kind = EndKind::Refused;
+        outcome.end.rule = Some("load.log-length".into());
+        assert!(says(&outcome, "The broker will not start"));
     }
 
     #[test]

@@ -352,12 +352,7 @@ fn needs_queue_tiles(outcome: &Outcome) -> bool {
 mod tests {
     use super::*;
     use crate::fixture;
-    use crate::summary::startup_result;
     use storescope_model::result::losses::LossCount;
-
-    fn headline(outcome: &Outcome) -> String {
-        startup_result(outcome, Language::English).to_string()
-    }
 
     fn tiles(outcome: &Outcome) -> Vec<(&'static str, i64)> {
         let last = outcome.map.at(&outcome.trace, u32::MAX);
@@ -366,11 +361,8 @@ mod tests {
     }
 
     #[test]
-    fn the_verdict_reports_the_truncation_and_the_unchecked_bytes() {
+    fn the_tiles_report_the_truncation_and_the_unchecked_bytes() {
         let outcome = fixture::crashed_outcome();
-        assert!(
-            headline(&outcome).starts_with("The broker will start. Startup would truncate 200")
-        );
         assert_eq!(
             tiles(&outcome),
             [
@@ -386,7 +378,7 @@ mod tests {
     }
 
     #[test]
-    fn the_headline_and_the_first_tile_count_the_lost_messages() {
+    fn the_first_tile_counts_the_lost_messages() {
         let mut outcome = fixture::crashed_outcome();
         outcome.losses = Some(LossCount {
             cut: 1,
@@ -394,16 +386,14 @@ mod tests {
             readable: 4,
             ..LossCount::default()
         });
-        assert!(headline(&outcome).contains("would lose 4\u{a0}messages"));
         assert_eq!(tiles(&outcome)[0], ("lost", 4));
     }
 
     #[test]
-    fn a_failed_startup_has_a_verdict_and_a_next_step() {
+    fn a_failed_startup_has_a_next_step() {
         let mut outcome = fixture::crashed_outcome();
         outcome.end.kind = EndKind::Refused;
         outcome.end.rule = Some("load.log-length".into());
-        assert!(headline(&outcome).starts_with("The broker will not start"));
         assert!(
             !order_without_plans(&outcome, Language::English)
                 .0
