@@ -10,7 +10,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use storescope_bytes::store::Store;
 use storescope_language::Language;
 use storescope_model::Fact;
+use storescope_model::broker::StartupSimulator;
 use storescope_model::{Change, Finding, Outcome};
+use storescope_rocketmq::RocketMq;
 
 /// The hazards that mean that a message in the log is in no queue.
 const IN_NO_QUEUE: [&str; 6] = [
@@ -157,8 +159,8 @@ impl RecoveredCase {
 
 /// Returns the number of simulated rule sets.
 fn release_count() -> usize {
-    let outcome = analysed::shared_outcome(&analysed::case("clean-shutdown"));
-    outcome.broker.releases.len()
+    let releases = RocketMq.all_releases_with_test_status().into_iter();
+    BTreeSet::from_iter(releases.map(|release| release.rules_of)).len()
 }
 
 #[test]
