@@ -12,9 +12,10 @@ use storescope_language::{Language, keys};
 use storescope_model::Outcome;
 use storescope_model::broker::salvage::ExportSelection;
 use storescope_model::contents::log_records::{LogSlice, LogWindow};
+use storescope_model::contents::loss_map::LossClass;
 use storescope_model::contents::loss_table::LossTable;
 use storescope_model::replay::map::StoreStateAtStep;
-use storescope_model::result::losses::{Loss, Slot};
+use storescope_model::result::losses::{Loss, LossFate, Slot};
 use storescope_view::browse::message_filter;
 use storescope_view::common::broker_terms::is_internal_topic;
 use storescope_view::diagram::data::DiagramData;
@@ -222,7 +223,7 @@ impl<'a> Page<'a> {
                 .as_ref()
                 .filter(|_| record.is_intact && self.outcome.losses.is_some())
             {
-                let is_listed = lost.iter().any(|loss| {
+                let listed = lost.iter().find(|loss| {
                     offset_of(loss) == Some(record.from)
                         && (loss.slot == message.slot || loss.topic != message.topic)
                 });
@@ -230,9 +231,13 @@ impl<'a> Page<'a> {
                 let is_truncated_stage = is_internal_topic(&message.topic)
                     && slice.log.is_empty()
                     && axis::log_end(input, "").is_some_and(|end| record.from >= end);
-                let is_lost = is_listed || is_truncated_stage;
+                // No checksum covers the properties, so a record can be intact and still damaged.
+                let is_damaged = listed.is_some_and(|loss| loss.fate == LossFate::Damaged);
+                let is_lost = listed.is_some() && !is_damaged || is_truncated_stage;
+                let says_damaged = record.loss == Some(LossClass::Destroyed);
                 ensure!(
-                    rows[0][0].starts_with(&message.topic) && says_lost == is_lost,
+                    rows[0][0].starts_with(&message.topic)
+                        && (says_lost, says_damaged) == (is_lost, is_damaged),
                     "{record:?} has the tooltip {:?}",
                     rows[0]
                 );
