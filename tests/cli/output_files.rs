@@ -44,7 +44,7 @@ fn a_record_of_a_loss_is_replaced_only_by_force() {
         ("export --lost", "a.jsonl", "a.jsonl"),
         ("losses", "b.csv", "b.csv"),
         ("report", "c.html", "c.html"),
-        ("report", "d.md", "d.md.svg"),
+        ("report", "d.md", "d.md"),
         ("capsule", "e.zip", "e.zip"),
         ("capsule", "f.zip", "f.names.json"),
     ] {
@@ -65,6 +65,18 @@ fn a_record_of_a_loss_is_replaced_only_by_force() {
     ] {
         assert_eq!(shell(&store, script).0, 1, "{script}");
     }
+}
+
+#[test]
+fn the_picture_of_a_deleted_report_is_kept_and_does_not_prevent_a_new_one() {
+    let store = damaged_store();
+    let read = |name| fs::read_to_string(store.folder.path().join(name)).unwrap();
+    fs::write(store.folder.path().join("a.md.svg"), "evidence").unwrap();
+    assert_eq!(shell(&store, "storescope report $S -o a.md").0, 1);
+    assert_eq!(read("a.md.svg"), "evidence");
+    assert!(read("a.md").contains("<a.md.2.svg>") && read("a.md.2.svg").contains("<svg"));
+    assert_eq!(shell(&store, "storescope report $S -o a.md --force").0, 1);
+    assert!(read("a.md").contains("<a.md.svg>") && read("a.md.svg").contains("<svg"));
 }
 
 #[test]

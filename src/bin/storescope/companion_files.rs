@@ -70,8 +70,15 @@ pub fn rules_for_names(rules: &OutputRules) -> OutputRules {
 }
 
 /// Returns the file for the picture of a Markdown report. The extension is appended, so that it is
-/// not the name of another report.
-pub fn picture_path(report: &Path) -> Option<PathBuf> {
-    let format = Format::from_file_name(&report.to_string_lossy());
-    (format == Some(Format::Markdown)).then(|| report.with_added_extension("svg"))
+/// not the name of another report. If an earlier picture must stay, the name gets a number.
+pub fn picture_path(report: &Path, rules: &OutputRules) -> Option<PathBuf> {
+    if Format::from_file_name(&report.to_string_lossy()) != Some(Format::Markdown) {
+        return None;
+    }
+    let numbered = (2..u32::MAX).map(|number| format!("{number}.svg"));
+    let endings = ["svg".to_owned()].into_iter().chain(numbered);
+    let has_content = |path: &Path| path.metadata().is_ok_and(|file| file.len() > 0);
+    endings
+        .map(|ending| report.with_added_extension(ending))
+        .find(|path| !(rules.keeps_content && has_content(path)))
 }

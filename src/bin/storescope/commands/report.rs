@@ -175,7 +175,7 @@ impl ReportFiles {
         let words = own.words.as_deref().map(read_author_notes).transpose()?;
         let rules = own.output.rules(args, own.no_redact);
         let open = |path: &Path| rules.admit(&args.local_paths(), path);
-        let svg_path = picture_path(output);
+        let svg_path = picture_path(output, &rules);
         let paths = [output].into_iter().chain(svg_path.as_deref());
         Ok(Self {
             confirmation: written_note(paths, args.language),
