@@ -1,6 +1,7 @@
 //! The proof that a broker can be started without a loss and without a condition.
 
 use super::grounds::Grounds;
+use crate::concern::is_cause;
 use storescope_model::effect::When;
 use storescope_model::finding::{Finding, FindingRole};
 use storescope_model::harm::Harm;
@@ -42,7 +43,7 @@ impl Grounds<'_> {
     pub(super) fn all_clear(&self) -> Result<AllClear, Objection> {
         let cost = self.cost_as_it_is();
         let mut harms = cost.harms.iter().filter(|(harm, _)| ends_all_clear(**harm));
-        let mut causes = self.problems.iter().filter(|problem| problem.is_cause());
+        let mut causes = self.problems.iter().filter(|problem| is_cause(problem));
         let mut history = self.unrepaired.iter().flat_map(|plan| &plan.history);
         if let Some((harm, amount)) = harms.next() {
             Err(Objection::Harm(*harm, *amount))
@@ -66,7 +67,7 @@ impl Grounds<'_> {
             })
         } else if self.outcome.is_limited() {
             Err(Objection::Unsimulated)
-        } else if let Some(index) = self.problems.iter().position(Problem::is_cause)
+        } else if let Some(index) = self.problems.iter().position(is_cause)
             && self.is_recorded
         {
             Err(Objection::Problem(index))

@@ -208,7 +208,9 @@ fn reasons_for_advice(diagnosis: &Diagnosis) -> Vec<Finding> {
                         ..finding.clone()
                     });
                 }
-                Some(AdvisedAction::Restore | AdvisedAction::Configure) if problem.is_cause() => {
+                Some(AdvisedAction::Restore | AdvisedAction::Configure)
+                    if crate::is_cause(problem) =>
+                {
                     reasons.push(finding.clone());
                 }
                 _ => reasons.extend(is_fault.then(|| finding.clone())),

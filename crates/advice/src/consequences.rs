@@ -4,6 +4,7 @@
 use super::{
     AdvisedStep, Assumption, Diagnosis, Headline, Ledger, Problem, RepairEffect, WaitReason,
 };
+use crate::concern::is_cause;
 use std::collections::{BTreeMap, BTreeSet};
 use storescope_model::effect::{ClaimSubject, Cure, Effect, When};
 use storescope_model::finding::FindingRole;
@@ -196,7 +197,7 @@ impl Diagnosis {
         let others: Vec<_> = self
             .problems
             .iter()
-            .filter(|problem| !problem.is_cause())
+            .filter(|problem| !is_cause(problem))
             .collect();
         let [now, after] = total_costs(&others);
         let after = after.filter(|_| self.action != AdvisedAction::Unknown);
@@ -219,7 +220,7 @@ impl Diagnosis {
     /// to wait.
     pub fn worst_harms(&self) -> Harms {
         let mut all = counted(self.as_it_is().map(|ledger| &ledger.total));
-        for problem in self.problems.iter().filter(|problem| problem.is_cause()) {
+        for problem in self.problems.iter().filter(|problem| is_cause(problem)) {
             if let [Consequence::Harms { harms, .. }, _] = self.consequences(&[problem]) {
                 for (harm, _) in harms.into_iter().filter(|(_, amount)| amount.is_none()) {
                     all.entry(harm).or_default();
@@ -369,7 +370,7 @@ pub fn repeats_uncounted(problem: &Problem) -> bool {
             && finding.harm() == Some(Harm::Redelivery)
             && (counted == 0 || finding.is(FindingRole::LacksCommittedOffsets))
     };
-    problem.is_cause() && problem.findings.iter().any(is_uncounted)
+    is_cause(problem) && problem.findings.iter().any(is_uncounted)
 }
 
 /// Returns what is left of a finding's harm once the operator has done what it says.

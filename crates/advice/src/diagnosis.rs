@@ -3,10 +3,11 @@
 use super::grounds::{Doubt, Grounds};
 use super::steps::Procedure;
 use super::{AdvisedStep, Headline, Ledger, Problem, Question, Status, StepKind};
+use crate::concern::Concern;
+use crate::concern::is_cause;
 use storescope_model::harm::Harm;
 use storescope_model::result::advice::AdvisedAction;
 use storescope_model::result::basis::Basis;
-use storescope_model::result::concern::Concern;
 use storescope_model::result::outcome::EndKind;
 use storescope_model::result::plan::Plan;
 use storescope_model::{Finding, Outcome};
@@ -132,7 +133,7 @@ impl Diagnosis {
 
     /// Returns true if the advice answers more than the time since the shutdown.
     pub fn has_fault(&self) -> bool {
-        (self.problems.iter()).any(|problem| problem.is_cause() && !problem.is_downtime())
+        (self.problems.iter()).any(|problem| is_cause(problem) && !problem.is_downtime())
     }
 
     pub fn headline(&self) -> &Headline {

@@ -11,6 +11,7 @@
 //! |---|---|
 //! | `problems` | Builds the problems, each with its costs and its remedies. |
 //! | `ledger` | Sums up the costs as it is, and after the steps. |
+//! | `concern` | Tells to which question a problem matters. |
 //! | `grounds` | Derives the action from the problems. |
 //! | `all_clear` | Proves that a startup is harmless. |
 //! | `headline` | Chooses what the first line says. |
@@ -30,6 +31,7 @@
 
 mod all_clear;
 pub mod check;
+mod concern;
 mod consequences;
 mod diagnosis;
 mod grounds;
@@ -46,6 +48,7 @@ mod unattended;
 mod unseen_loss;
 
 pub use all_clear::{AllClear, Objection};
+pub use concern::is_cause;
 pub use consequences::{Consequence, repeats_uncounted};
 pub use diagnosis::Diagnosis;
 pub use grounds::action_for;

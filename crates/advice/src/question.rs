@@ -2,6 +2,7 @@
 //! answer.
 
 use super::grounds::Grounds;
+use crate::concern::is_cause;
 use storescope_model::ids::node_roles;
 use storescope_model::result::advice::AdvisedAction;
 use storescope_model::result::basis::ROLE_OUTDATED;
@@ -48,7 +49,7 @@ impl Grounds<'_> {
     pub(super) fn question(&self, assumption: Assumption) -> Question {
         Question {
             assumption,
-            problems: self.indexes_where(Problem::is_cause),
+            problems: self.indexes_where(is_cause),
             restores: Vec::new(),
         }
     }

@@ -2,10 +2,10 @@
 
 use super::grounds::Grounds;
 use super::replicas::ClusterDiagnosis;
+use crate::concern::{Concern, matters_to};
 use storescope_model::Outcome;
 use storescope_model::contents::replicas::ReplicaComparison;
 use storescope_model::result::check_report::CheckReport;
-use storescope_model::result::concern::Concern;
 use storescope_model::result::losses::LossCount;
 use storescope_model::result::outcome::EndKind;
 use storescope_model::result::plan::{LossTotals, Plan};
@@ -81,7 +81,7 @@ impl Grounds<'_> {
     }
 
     fn needs_attention(&self, concern: Concern) -> bool {
-        let matters = |problem: &Problem| problem.matters_to().is_some_and(|it| it <= concern);
+        let matters = |problem: &Problem| matters_to(problem).is_some_and(|it| it <= concern);
         let is_uncounted = self.unrepaired.is_none_or(|it| it.expect.losses.is_none());
         self.problems.iter().any(matters)
             || concern > Concern::Losses && !self.basis.depends_on().is_empty()

@@ -3,6 +3,7 @@
 use super::grounds::{Doubt, Grounds};
 use super::problems::serves_without_copy;
 use super::question::{Assumption, Question};
+use crate::concern::is_cause;
 use storescope_model::effect::{ClaimSubject, Cure};
 use storescope_model::finding::FindingRole;
 use storescope_model::harm::Harm;
@@ -405,7 +406,7 @@ impl Grounds<'_> {
     fn choice_of_first_offsets(&self) -> Option<AdvisedStep> {
         let problems = self.indexes_where(|problem| {
             let finding = problem.finding_with_role(FindingRole::LacksCommittedOffsets);
-            problem.is_cause() && finding.is_some_and(Finding::is_serious)
+            is_cause(problem) && finding.is_some_and(Finding::is_serious)
         });
         (!problems.is_empty()).then_some(AdvisedStep {
             kind: StepKind::ChooseFirstOffsets,
@@ -451,7 +452,7 @@ impl Grounds<'_> {
     fn for_all_causes(&self, kind: StepKind) -> AdvisedStep {
         AdvisedStep {
             kind,
-            problems: self.indexes_where(Problem::is_cause),
+            problems: self.indexes_where(is_cause),
         }
     }
 

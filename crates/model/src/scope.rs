@@ -113,3 +113,13 @@ pub fn partition_folder(path: &str) -> Option<StorePath> {
         .is_ok()
         .then(|| StorePath::new(folder))
 }
+
+/// Returns the name of the topic, queue, setting, file or partition that a scope is.
+pub fn name_of(scope: &Scope) -> Option<&str> {
+    match scope {
+        Scope::Topic { name } | Scope::Queue { name } => Some(name),
+        Scope::Setting { key } => Some(key),
+        Scope::File { path } | Scope::Partition { log: path } => Some(path.as_str()),
+        Scope::Group { .. } | Scope::LogRange { .. } | Scope::Bytes { .. } | Scope::Store => None,
+    }
+}

@@ -3,6 +3,7 @@
 use super::browse::inventory::{Inventory, KindState};
 use super::summary::{Diagnosed, Summary};
 use storescope_advice::Assumption;
+use storescope_advice::is_cause;
 use storescope_language::{Language, keys};
 use storescope_model::effect::Cure;
 use storescope_model::ids::{file_roles, node_roles};
@@ -80,7 +81,7 @@ impl Diagnosed<'_> {
 /// Returns true if a problem comes from retention, or if a setting cures it. The broker may
 /// already have the right value.
 fn depends_on_settings(problem: &Problem) -> bool {
-    problem.is_cause()
+    is_cause(problem)
         && (problem.origin == Origin::Downtime
             || problem
                 .findings

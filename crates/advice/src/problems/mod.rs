@@ -34,6 +34,7 @@ pub use intended::omit_intended_effects;
 pub use startup::StartupProblems;
 pub use tally::LossTally;
 
+use crate::concern::is_cause;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use storescope_bytes::store::StorePath;
@@ -154,7 +155,7 @@ pub(super) fn seriousness(problem: &Problem) -> impl Ord + use<> {
         .finding_with_role(FindingRole::EarlierTruncation)
         .is_some();
     (
-        (!problem.is_cause(), !comes_first, !stops),
+        (!is_cause(problem), !comes_first, !stops),
         !has(|it| matches!(it, Remedy::Export)),
         Reverse(lost.unwrap_or(0)),
         (

@@ -22,7 +22,6 @@
 //! | [`difference`] | Compares two outcomes. |
 //! | [`partial_log`] | Findings for a log whose older files are absent. |
 //! | `problem` | A cause with its costs and its remedies. |
-//! | [`concern`] | To which question a problem matters. |
 //! | [`plan`] | Repair plans and their expected results. |
 //! | `premises` | Finds the basis of an outcome and its plans. |
 //! | [`check_report`] | The result of checking a store for damage. |
@@ -32,7 +31,6 @@ pub mod amount;
 pub mod basis;
 pub mod check_report;
 pub mod claim;
-pub mod concern;
 pub mod coverage;
 pub mod damage;
 pub mod destruction;

@@ -4,6 +4,7 @@ use super::cause::prevents_skips;
 use super::{SummaryContext, uncounted};
 use crate::Tone;
 use crate::results::verdict::unchecked_parts;
+use storescope_advice::is_cause;
 use storescope_advice::{
     AdvisedStep, AllClear, Headline, Ledger, Objection, RepairEffect, WaitReason,
 };
@@ -234,7 +235,7 @@ fn no_advice_headline(context: &SummaryContext<'_>) -> Sentence {
 /// only cause. The headline then names it.
 pub(super) fn is_only_unsimulated(context: &SummaryContext<'_>) -> bool {
     let diagnosis = context.diagnosis;
-    let mut causes = diagnosis.problems().iter().filter(|it| it.is_cause());
+    let mut causes = diagnosis.problems().iter().filter(|it| is_cause(it));
     diagnosis.is_limited()
         && context.outcome.end.kind == EndKind::Started
         && context.lost_user_message_count() == 0
@@ -248,7 +249,7 @@ pub(super) fn earlier_loss(context: &SummaryContext<'_>) -> Sentence {
     if let Headline::StartAfterTruncation | Headline::CopyNow(_) = diagnosis.headline() {
         return Sentence::default();
     }
-    let causes = diagnosis.problems().iter().filter(|it| it.is_cause());
+    let causes = diagnosis.problems().iter().filter(|it| is_cause(it));
     causes
         .flat_map(|problem| &problem.findings)
         .find_map(|finding| context.finding_text(FindingText::AlsoHeadline, finding))
@@ -290,7 +291,7 @@ fn precaution_headline(context: &SummaryContext<'_>) -> Sentence {
 /// Counts the redeliveries, if a fault causes some and the headline has nothing worse to say.
 pub(super) fn repeats_in_headline(context: &SummaryContext<'_>) -> u64 {
     let diagnosis = context.diagnosis;
-    let causes = diagnosis.problems().iter().filter(|it| it.is_cause());
+    let causes = diagnosis.problems().iter().filter(|it| is_cause(it));
     let mut costs = causes.flat_map(|problem| &problem.as_it_is);
     let is_named = matches!(diagnosis.headline(), Headline::Start(Objection::Precaution))
         && context.applied_plan().is_none()

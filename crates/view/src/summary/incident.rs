@@ -11,6 +11,7 @@ use super::{
     summarise, uncounted,
 };
 use std::slice;
+use storescope_advice::is_cause;
 use storescope_advice::{
     AdvisedStep, Consequence, Headline, Objection, Problem, RepairEffect, StepKind, WaitReason,
 };
@@ -102,7 +103,7 @@ impl Diagnosed<'_> {
             loses_nothing: harms.is_empty()
                 && Plan::unread_bytes(self.plans) == 0
                 && self.diagnosis.action() == AdvisedAction::Start
-                && !self.diagnosis.problems().iter().any(Problem::is_cause),
+                && !self.diagnosis.problems().iter().any(is_cause),
             worst_harm: Some(
                 context.join_clauses(harms.into_iter().map(|(_, clause)| clause).collect()),
             )
@@ -180,7 +181,7 @@ fn cause(context: &SummaryContext<'_>, listed: &[ListedCause]) -> Sentence {
         .diagnosis
         .problems()
         .iter()
-        .filter(|it| it.is_cause());
+        .filter(|it| is_cause(it));
     let (downtime, faults): (Vec<_>, Vec<_>) = causes.partition(|it| it.is_downtime());
     match faults.into_iter().chain(downtime).next() {
         Some(problem) => context
@@ -418,7 +419,7 @@ fn is_about_absent_records(finding: &Finding) -> bool {
 }
 
 fn depends_on_restore(context: &SummaryContext<'_>, problem: &Problem) -> bool {
-    problem.is_cause()
+    is_cause(problem)
         && matches!(
             context.diagnosis.consequences(&[problem]),
             [_, Consequence::DependsOnRestore]

@@ -47,6 +47,7 @@ pub use step::{DescribedStep, step};
 use super::Tone;
 use super::common::broker_terms::broker_specific_text_key;
 use super::diagram::pin::Pin;
+use storescope_advice::is_cause;
 use storescope_advice::{AdvisedStep, Diagnosis, Ledger, Problem};
 use storescope_language::{FindingText, Language, Sentence, keys};
 use storescope_model::effect::Cure;
@@ -305,7 +306,7 @@ impl Diagnosed<'_> {
             .diagnosis
             .problems()
             .iter()
-            .filter(|problem| problem.is_cause())
+            .filter(|problem| is_cause(problem))
             .count();
         let describe = |(index, (problem, indexes)): (usize, (Problem, Vec<usize>))| {
             let sentence = match problem.findings.first().filter(|_| index >= causes) {

@@ -12,6 +12,7 @@ use crate::results::losses::topic_label;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use storescope_advice::Consequence;
+use storescope_advice::is_cause;
 use storescope_bytes::decode::num::long_of;
 use storescope_bytes::store::StorePath;
 use storescope_language::{Language, Sentence, keys, numbers};
@@ -61,7 +62,7 @@ type Entry<'p> = Vec<(usize, &'p Problem)>;
 /// Returns the entries, the most serious first, and then one for the downtime.
 pub(super) fn listed_causes(context: &SummaryContext<'_>) -> Vec<ListedCause> {
     let problems = context.diagnosis.problems().iter().enumerate();
-    let causes = problems.filter(|(_, problem)| problem.is_cause());
+    let causes = problems.filter(|(_, problem)| is_cause(problem));
     let (downtime, faults): (Entry<'_>, _) = causes.partition(|(_, it)| it.is_downtime());
     let uncertain = context.uncertain_message_count();
     // The absent files are the one cause of the messages that are in no queue.

@@ -10,6 +10,7 @@ use storescope_model::facts;
 use storescope_model::harm::Harm;
 use storescope_model::replay::map::LaneKind;
 use storescope_model::result::problem::{CauseKind, Problem};
+use storescope_model::scope::name_of;
 use storescope_model::{Fact, Location, Outcome, history};
 
 pub(super) fn site_of(context: &SummaryContext<'_>, problem: &Problem) -> Site {
@@ -19,12 +20,7 @@ pub(super) fn site_of(context: &SummaryContext<'_>, problem: &Problem) -> Site {
         .first()
         .filter(|it| !it.file.as_str().is_empty());
     let log = log_of(outcome, problem, place);
-    let subject = match &problem.scope {
-        Scope::Topic { name } | Scope::Queue { name } => Some(name.as_str()),
-        Scope::Setting { key } => Some(key.as_str()),
-        Scope::File { path } | Scope::Partition { log: path } => Some(path.as_str()),
-        _ => None,
-    };
+    let subject = name_of(&problem.scope);
     let file = place.map(|place| place.file.as_str());
     let names = match problem.scope {
         Scope::Partition { .. } => [file, subject],

@@ -3,6 +3,7 @@
 use super::SummaryContext;
 use std::collections::{BTreeMap, BTreeSet};
 use storescope_advice::Problem;
+use storescope_advice::is_cause;
 use storescope_language::FindingText;
 use storescope_model::finding::FindingRole;
 use storescope_model::harm::Harm;
@@ -28,7 +29,7 @@ pub(super) fn of_problems<'p>(
 /// Like [`of_problems`], for all causes.
 pub(super) fn of_causes(context: &SummaryContext<'_>, kind: FindingText) -> Vec<(Harm, String)> {
     let problems = context.diagnosis.problems().iter();
-    of_problems(context, kind, problems.filter(|it| it.is_cause()))
+    of_problems(context, kind, problems.filter(|it| is_cause(it)))
 }
 
 /// Removes those `harms` that have no count, and for which the findings have their `own` words.

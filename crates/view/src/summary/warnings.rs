@@ -2,6 +2,7 @@
 
 use super::{SummaryContext, Warning};
 use std::collections::BTreeSet;
+use storescope_advice::is_cause;
 use storescope_language::{FindingText, keys};
 use storescope_model::Finding;
 use storescope_model::finding::FindingRole;
@@ -12,7 +13,7 @@ use storescope_model::result::problem::{Problem, Remedy};
 /// repetitions, and each of the two parts is sorted by severity.
 pub(super) fn warnings(context: &SummaryContext<'_>, hazards: &[Finding]) -> Vec<Warning> {
     let problems = context.diagnosis.problems().iter();
-    let (causes, others): (Vec<&Problem>, Vec<_>) = problems.partition(|it| it.is_cause());
+    let (causes, others): (Vec<&Problem>, Vec<_>) = problems.partition(|it| is_cause(it));
     let of_causes = causes.iter().flat_map(|problem| &problem.findings);
     let of_causes = of_causes.filter(|it| !it.is_item());
     let explained = BTreeSet::from_iter(of_causes.clone().map(|it| &it.id));
