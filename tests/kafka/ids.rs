@@ -1,30 +1,16 @@
 //! The exit status follows the real broker on ids and locks.
 
+use crate::support::goldens::kafka_identities;
 use crate::support::program::{OnDisk, exit_status, storescope};
 use crate::support::root;
 use crate::support::sampling::sample;
 use serde_json::Value;
 use std::path::PathBuf;
 
-/// `IDS=FOLDER` selects newly recorded goldens: `FOLDER/ids-3.9.2.jsonl` and
-/// `FOLDER/bootstraps-3.9.2.jsonl`.
-fn goldens(of: &str) -> Vec<(&'static str, Value)> {
-    let folder = std::env::var_os("IDS").map(PathBuf::from);
-    let folder = folder.unwrap_or_else(|| root().join("tests/cases/kafka"));
-    let read = |release: &'static str| {
-        let text = std::fs::read_to_string(folder.join(format!("{of}-{release}.jsonl"))).unwrap();
-        let lines = text
-            .lines()
-            .map(|line| (release, serde_json::from_str(line).unwrap()));
-        lines.collect::<Vec<_>>()
-    };
-    ["3.9.2", "4.4.0"].into_iter().flat_map(read).collect()
-}
-
 /// Scripts rely on the exit status.
 #[test]
 fn the_exit_status_matches_the_real_broker_on_sampled_directories() {
-    let mut goldens = goldens("ids");
+    let mut goldens = kafka_identities("ids");
     goldens.retain(|(_, golden)| golden["texts"].as_array().unwrap().len() == 1);
     for (release, golden) in sample(&goldens, 5) {
         let store = with_a_partition();

@@ -67,8 +67,9 @@ pub fn run(mut words: Vec<OsString>) -> ExitCode {
             Err(error) => fail(&error.to_string()),
         };
     }
-    move_command_to_front(&mut words);
-    let cli = match parse(&words) {
+    let mut parser = parser();
+    move_command_to_front(&parser, &mut words);
+    let cli = match parse(&mut parser, &words) {
         Ok(cli) => cli,
         Err(error) => return report_parse_error(&words, error),
     };
@@ -113,8 +114,8 @@ fn parser() -> clap::Command {
         .mut_subcommand("guard", add_reader)
 }
 
-fn parse(words: &[OsString]) -> Result<Cli, clap::Error> {
-    let matches = parser().try_get_matches_from(words)?;
+fn parse(parser: &mut clap::Command, words: &[OsString]) -> Result<Cli, clap::Error> {
+    let matches = parser.try_get_matches_from_mut(words)?;
     let mut cli = Cli::from_arg_matches(&matches)?;
     let is_child = || (matches.subcommand()).is_some_and(|(_, own)| own.get_flag(READER));
     match &mut cli.command {
@@ -124,7 +125,7 @@ fn parse(words: &[OsString]) -> Result<Cli, clap::Error> {
             let before_with = words.iter().take_while(|word| *word != "--with");
             // The real paths may come after `--with`, so this part gets a placeholder.
             let words: Vec<_> = before_with.cloned().chain(["PATH".into()]).collect();
-            if let Command::Compare(first) = parse(&words)?.command {
+            if let Command::Compare(first) = parse(parser, &words)?.command {
                 args.before_with = Some(Box::new(first));
             }
         }
@@ -151,11 +152,10 @@ fn report_parse_error(words: &[OsString], error: clap::Error) -> ExitCode {
 
 /// Moves the command to the front, because the user may type its options before it. `--version`
 /// anywhere overrides all other arguments.
-fn move_command_to_front(words: &mut Vec<OsString>) {
-    let program = Cli::command();
+fn move_command_to_front(program: &clap::Command, words: &mut Vec<OsString>) {
     let commands = || program.get_subcommands();
     let takes_value = |word: &str| {
-        let mut options = (commands().chain([&program])).flat_map(clap::Command::get_arguments);
+        let mut options = (commands().chain([program])).flat_map(clap::Command::get_arguments);
         let long = word.strip_prefix("--");
         let is_match =
             |option: &Arg| option.get_long() == long && option.get_action().takes_values();

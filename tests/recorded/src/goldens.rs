@@ -36,3 +36,26 @@ pub fn put_config(store: &mut Store, files: &Value) {
         store.insert(StorePath::new(&format!("config/{name}")), Rc::new(bytes));
     }
 }
+
+/// `IDS=FOLDER` selects newly recorded goldens: `FOLDER/ids-3.9.2.jsonl` and
+/// `FOLDER/bootstraps-3.9.2.jsonl`.
+pub fn kafka_identities(of: &str) -> Vec<(&'static str, Value)> {
+    let folder = goldens_folder("IDS", "kafka");
+    let read = |release: &'static str| {
+        let text = std::fs::read_to_string(folder.join(format!("{of}-{release}.jsonl"))).unwrap();
+        let lines = text
+            .lines()
+            .map(|line| (release, serde_json::from_str(line).unwrap()));
+        lines.collect::<Vec<_>>()
+    };
+    ["3.9.2", "4.4.0"].into_iter().flat_map(read).collect()
+}
+
+/// The versions for which [`rocketmq_offsets`] are recorded.
+pub const OFFSET_RELEASES: [&str; 5] = ["4.9.3", "4.9.8", "5.1.4", "5.3.3", "5.5.1"];
+
+/// `POSITIONS=FOLDER` selects newly recorded goldens, such as `FOLDER/configs/4.9.3.jsonl.gz`.
+pub fn rocketmq_offsets(kind: &str) -> Vec<(&'static str, Value)> {
+    let folder = goldens_folder("POSITIONS", "rocketmq/consumer_offsets");
+    read_goldens(&folder.join(kind), &OFFSET_RELEASES)
+}

@@ -5,6 +5,7 @@ use super::support::{assert_none, parallel_map, root};
 use crate::Kafka;
 use crate::open::bootstrap;
 use crate::open::ids::{LogDirMeta, find_meta_properties_error, finding};
+use recorded::goldens::kafka_identities;
 use serde_json::Value;
 use std::path::PathBuf;
 use std::rc::Rc;
@@ -12,24 +13,9 @@ use storescope_bytes::store::{Store, StorePath};
 use storescope_model::broker::{RecoveryOptions, StoreDetector};
 use storescope_model::edit::HexBytes;
 
-/// `IDS=FOLDER` selects newly recorded goldens: `FOLDER/ids-3.9.2.jsonl` and
-/// `FOLDER/bootstraps-3.9.2.jsonl`.
-fn goldens(of: &str) -> Vec<(&'static str, Value)> {
-    let folder = std::env::var_os("IDS").map(PathBuf::from);
-    let folder = folder.unwrap_or_else(|| root().join("tests/cases/kafka"));
-    let read = |release: &'static str| {
-        let text = std::fs::read_to_string(folder.join(format!("{of}-{release}.jsonl"))).unwrap();
-        let lines = text
-            .lines()
-            .map(|line| (release, serde_json::from_str(line).unwrap()));
-        lines.collect::<Vec<_>>()
-    };
-    ["3.9.2", "4.4.0"].into_iter().flat_map(read).collect()
-}
-
 #[test]
 fn a_broker_starts_with_the_ids_that_the_real_one_starts_with() {
-    let goldens = goldens("ids");
+    let goldens = kafka_identities("ids");
     assert!(goldens.len() >= 600);
     let found = parallel_map(&goldens, |(_, golden)| {
         let texts = golden["texts"].as_array().unwrap().iter();
@@ -58,7 +44,7 @@ fn a_broker_starts_with_the_ids_that_the_real_one_starts_with() {
 /// wrong.
 #[test]
 fn mismatched_ids_are_reported_for_directories_that_are_opened_together() {
-    let mut goldens = goldens("ids");
+    let mut goldens = kafka_identities("ids");
     goldens.retain(|(_, golden)| golden["elsewhere"] == -1);
     let found = parallel_map(&goldens, |(_, golden)| {
         let mut dropped = Store::new("dropped");
@@ -100,7 +86,7 @@ const NEWEST: [(&str, i64); 2] = [("3.9.2", 23), ("4.4.0", i64::MAX)];
 
 #[test]
 fn a_broker_starts_with_the_bootstrap_file_that_the_real_one_starts_with() {
-    let goldens = goldens("bootstraps");
+    let goldens = kafka_identities("bootstraps");
     assert!(goldens.len() >= 120);
     let found = parallel_map(&goldens, |(release, golden)| {
         let HexBytes(file) = HexBytes::read(golden["file"].as_str().unwrap()).unwrap();

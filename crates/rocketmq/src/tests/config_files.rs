@@ -6,23 +6,16 @@ use super::support::{assert_none, parallel_map};
 use crate::consumer_offsets::tables::ConfigTables;
 use crate::release::Release;
 use crate::startup::metadata::config;
+use recorded::goldens::{OFFSET_RELEASES, rocketmq_offsets};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use storescope_bytes::store::{Store, StorePath};
 
-const RELEASES: [&str; 5] = ["4.9.3", "4.9.8", "5.1.4", "5.3.3", "5.5.1"];
-
-/// `POSITIONS=FOLDER` selects newly recorded goldens, such as `FOLDER/configs/4.9.3.jsonl.gz`.
-fn goldens(kind: &str) -> Vec<(&'static str, Value)> {
-    let folder = goldens_folder("POSITIONS", "rocketmq/consumer_offsets");
-    read_goldens(&folder.join(kind), &RELEASES)
-}
-
 #[test]
 fn the_same_damaged_config_file_is_loaded_as_by_the_real_broker() {
-    let goldens = goldens("configs");
+    let goldens = rocketmq_offsets("configs");
     let are_fresh = std::env::var_os("POSITIONS").is_some();
-    assert!(are_fresh || goldens.len() >= 300 * RELEASES.len());
+    assert!(are_fresh || goldens.len() >= 300 * OFFSET_RELEASES.len());
     let found = parallel_map(&goldens, |(release, golden)| {
         let release = Release::parse(release).unwrap();
         let mut store = Store::new("store");

@@ -5,6 +5,7 @@ use crate::input;
 use crate::operations;
 use analysed::case::{Case, StoreFiles, gunzip};
 use analysed::goldens::put_config;
+use analysed::goldens::{OFFSET_RELEASES, rocketmq_offsets};
 use analysed::goldens::{goldens_folder, read_goldens};
 use analysed::{assert_none, case_of, parallel_map, recover, recovery_options, root, store_of};
 use serde_json::Value;
@@ -18,14 +19,6 @@ use storescope_model::contents::consumer_offsets::{ConsumerOffsets, GroupProgres
 use storescope_rocketmq::RocketMq;
 use storescope_view::results::consumer_offsets::lines;
 use storescope_view::results::groups::{ConsumerState, consumer_groups_under_plans};
-
-const RELEASES: [&str; 5] = ["4.9.3", "4.9.8", "5.1.4", "5.3.3", "5.5.1"];
-
-/// `POSITIONS=FOLDER` selects newly recorded goldens, such as `FOLDER/configs/4.9.3.jsonl.gz`.
-fn goldens(kind: &str) -> Vec<(&'static str, Value)> {
-    let folder = goldens_folder("POSITIONS", "rocketmq/consumer_offsets");
-    read_goldens(&folder.join(kind), &RELEASES)
-}
 
 fn consumer_offsets_of(case: &Case, files: &Value) -> ConsumerOffsets {
     let mut store = store_of(case.store());
@@ -133,7 +126,7 @@ fn differing_next(ours: &ConsumerOffsets, golden: &Value) -> Option<String> {
 
 #[test]
 fn ends_committed_offsets_and_what_comes_next_are_the_real_brokers() {
-    let goldens = goldens("stores");
+    let goldens = rocketmq_offsets("stores");
     let found = parallel_map(&goldens, |(release, golden)| {
         let case = case_of(release, golden["case"].as_str().unwrap());
         if golden["starts"] != true {
