@@ -378,7 +378,7 @@ impl Cost {
     }
 
     /// Returns true if this node loses a record of any kind, or truncates a part of one.
-    pub(crate) fn loses_data(&self) -> bool {
+    pub fn loses_data(&self) -> bool {
         self.torn_bytes > 0 || Harm::OF_LOSSES.iter().any(|harm| self.of(*harm) > 0)
     }
 
