@@ -2,10 +2,7 @@
 
 use crate::support::goldens::kafka_identities;
 use crate::support::program::{OnDisk, exit_status, storescope};
-use crate::support::root;
 use crate::support::sampling::sample;
-use serde_json::Value;
-use std::path::PathBuf;
 
 /// Scripts rely on the exit status.
 #[test]

@@ -1,13 +1,11 @@
 //! Compares with the real broker which `meta.properties` and `bootstrap.checkpoint` files let a
 //! KRaft node start.
 
-use super::support::{assert_none, parallel_map, root};
+use super::support::{assert_none, parallel_map};
 use crate::Kafka;
 use crate::open::bootstrap;
 use crate::open::ids::{LogDirMeta, find_meta_properties_error, finding};
 use recorded::goldens::kafka_identities;
-use serde_json::Value;
-use std::path::PathBuf;
 use std::rc::Rc;
 use storescope_bytes::store::{Store, StorePath};
 use storescope_model::broker::{RecoveryOptions, StoreDetector};

@@ -1,7 +1,6 @@
 //! Of the damaged files in `config/`, the same are loaded as by the real broker.
 
 use super::support::goldens::put_config;
-use super::support::goldens::{goldens_folder, read_goldens};
 use super::support::{assert_none, parallel_map};
 use crate::consumer_offsets::tables::ConfigTables;
 use crate::release::Release;
