@@ -95,10 +95,13 @@ impl Diagnosis {
         &self.procedure.steps_without_copy
     }
 
-    /// Returns true if the steps for either answer to the question repair the store.
-    pub fn advises_repair(&self) -> bool {
-        let mut steps = self.steps().iter().chain(self.steps_without_copy());
-        steps.any(|step| step.repair().is_some())
+    /// Returns true if the steps repair the store, for an operator who `lacks_copy` or has one.
+    pub fn advises_repair(&self, lacks_copy: bool) -> bool {
+        let steps = match self.steps_without_copy() {
+            own @ [_, ..] if lacks_copy => own,
+            _ => self.steps(),
+        };
+        steps.iter().any(|step| step.repair().is_some())
     }
 
     /// Returns how many messages stay lost without another copy, although they can be exported.

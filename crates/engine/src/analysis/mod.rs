@@ -55,7 +55,6 @@ use diagnosis::KnownDiagnosis;
 use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
 use storescope_bytes::store::{ReadError, Store};
-use storescope_model::Progress;
 use storescope_model::broker::salvage::{ExportSelection, ExportSummary};
 use storescope_model::broker::{BadRequest, RecoveryOptions, RecoveryResult};
 use storescope_model::contents::consumer_offsets::ConsumerOffsets;
@@ -66,6 +65,7 @@ use storescope_model::result::plan::LossTotals;
 use storescope_model::result::plan::Plan;
 use storescope_model::result::preview::StartupPreview;
 use storescope_model::retention::RetentionForecast;
+use storescope_model::{Finding, Progress};
 use storescope_view::summary::Invocation;
 
 /// What a program needs to connect [`ClusterNode`]s across hosts. None of it opens a store.
@@ -218,6 +218,14 @@ impl Analysis {
     /// give one.
     pub(crate) fn starting_now(&self) -> Self {
         self.sharing_plans(self.options_with_startup_time().at)
+    }
+
+    /// Adds a finding to those from opening the store. Call it before any question.
+    pub(crate) fn with_finding(mut self, finding: Option<Finding>) -> Self {
+        if let Some(finding) = finding {
+            Rc::make_mut(&mut self.opened).findings.push(finding);
+        }
+        self
     }
 
     /// Returns the analysis in which only the plans assume the startup time. The rest of its

@@ -2,7 +2,7 @@
 
 use super::summary_files::{read_expanded_summaries, read_summary, summary_files};
 use super::{Analysis, ClusterNode};
-use crate::cluster::compare_peers;
+use crate::cluster::compare_remaining_peers;
 use storescope_model::broker::RecoveryOptions;
 
 use crate::cluster::peer::{InProcess, Peer, Result, Saved, as_peers};
@@ -43,10 +43,13 @@ fn open_nodes(
 pub(crate) fn compare_nodes_in(
     files: Store,
     options: &RecoveryOptions,
+    gone: &BTreeSet<String>,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<ReplicaComparison> {
     let is_quick = false;
-    with_nodes_in(files, options, is_quick, progress, compare_peers)
+    with_nodes_in(files, options, is_quick, progress, &|peers| {
+        compare_remaining_peers(peers, gone)
+    })
 }
 
 /// Like [`compare_nodes_in`], without the old files of large logs. The flag is true if there are
@@ -54,15 +57,16 @@ pub(crate) fn compare_nodes_in(
 pub(crate) fn compare_nodes_quickly_in(
     files: Store,
     options: &RecoveryOptions,
+    gone: &BTreeSet<String>,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<(ReplicaComparison, bool)> {
     let is_quick = true;
-    with_nodes_in(files, options, is_quick, progress, |peers| {
-        if let Some(comparison) = compare_quickly(peers, &BTreeSet::new())? {
+    with_nodes_in(files, options, is_quick, progress, &|peers| {
+        if let Some(comparison) = compare_quickly(peers, gone)? {
             return Ok((comparison, true));
         }
         read_all(peers)?;
-        Ok((compare_peers(peers)?, false))
+        Ok((compare_remaining_peers(peers, gone)?, false))
     })
 }
 
@@ -71,7 +75,7 @@ fn with_nodes_in<T>(
     options: &RecoveryOptions,
     is_quick: bool,
     progress: &mut dyn FnMut(Progress),
-    compare: fn(&mut [&mut dyn Peer]) -> Result<T>,
+    compare: &dyn Fn(&mut [&mut dyn Peer]) -> Result<T>,
 ) -> Result<T> {
     let (expanded, mut analyses) = open_nodes(files.clone(), options, progress);
     let mut summaries = files_named_as_summaries(&expanded);

@@ -55,15 +55,11 @@ pub fn compare(
             LocalLogs::after_startup((name, store, request), &started, reads_all, progress)?;
         peers.push(InProcess::new(name, move |request| logs.answer(request)));
     }
-    compare_peers(&mut as_peers(&mut peers))
+    compare_remaining_peers(&mut as_peers(&mut peers), &BTreeSet::new())
 }
 
-/// Like [`compare`], for nodes that may be on other hosts or in summary files.
-pub(crate) fn compare_peers(peers: &mut [&mut dyn Peer]) -> Result<ReplicaComparison, Explanation> {
-    compare_remaining_peers(peers, &BTreeSet::new())
-}
-
-/// Like `compare_peers`, if the nodes with the IDs in `gone` will never return with their data.
+/// Like [`compare`], for nodes that may be on other hosts or in summary files. Those with the IDs
+/// in `gone` will never return with their data.
 pub fn compare_remaining_peers(
     peers: &mut [&mut dyn Peer],
     gone: &BTreeSet<String>,

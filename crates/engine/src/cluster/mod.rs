@@ -47,7 +47,6 @@ mod survey;
 mod unflushed;
 mod wiped_quorum;
 
-pub(crate) use compare::compare_peers;
 pub use compare::{Node, compare, compare_remaining_peers};
 pub(crate) use identity::ensure_same_group;
 pub(crate) use identity::unread;

@@ -95,11 +95,11 @@ impl OpenedStore {
         }
     }
 
-    /// Returns false for a capsule that leaves out bytes of the store.
+    /// Returns false for a capsule that leaves out bytes of the store, or of the store before its edits.
     pub fn has_all_bytes(&self) -> bool {
         self.capsule
             .as_ref()
-            .is_none_or(Manifest::includes_all_store_bytes)
+            .is_none_or(Manifest::can_be_analysed_again)
     }
 }
 

@@ -276,17 +276,14 @@ impl<H: WorkerHost> RequestHandler<H> {
                 ours,
                 asked: options,
             } => self.compare_with_input_node(&ours, &options, &mut report_progress)?,
-            Question::Replicas => {
-                let open = self
-                    .session
-                    .as_ref()
-                    .map(|session| session.analysis.options().clone());
-                self.compare_replicas(open.unwrap_or_default(), &mut report_progress)?
-            }
-            Question::Cluster(options) => self.compare_replicas(*options, &mut report_progress)?,
-            Question::QuickCluster(options) => {
+            Question::Cluster(options, gone) => {
                 let (files, options) = (self.input_files()?, self.options_of_nodes(*options));
-                let answer = compare_nodes_quickly_in(files, &options, &mut report_progress);
+                let comparison = compare_nodes_in(files, &options, &gone, &mut report_progress);
+                Answer::Replicas(comparison.map(Box::new))
+            }
+            Question::QuickCluster(options, gone) => {
+                let (files, options) = (self.input_files()?, self.options_of_nodes(*options));
+                let answer = compare_nodes_quickly_in(files, &options, &gone, &mut report_progress);
                 Answer::QuickReplicas(answer.map(|(nodes, is_quick)| (Box::new(nodes), is_quick)))
             }
             Question::ClusterReport {
@@ -335,17 +332,6 @@ impl<H: WorkerHost> RequestHandler<H> {
         let theirs = nodes::read_node_offsets(self.input_files()?, options, progress);
         let comparison = theirs.and_then(|theirs| nodes::compare_nodes(ours, &theirs));
         Ok(Answer::OtherNode(comparison.map(Box::new)))
-    }
-
-    /// Compares all nodes in the input.
-    fn compare_replicas(
-        &self,
-        asked: RecoveryOptions,
-        progress: &mut dyn FnMut(Progress),
-    ) -> Result<Answer, WorkerError> {
-        let options = self.options_of_nodes(asked);
-        let comparison = compare_nodes_in(self.input_files()?, &options, progress);
-        Ok(Answer::Replicas(comparison.map(Box::new)))
     }
 
     /// Each node has its own settings file, so only the version and the startup time are taken from
@@ -610,7 +596,7 @@ fn store_summary(summaries: Vec<input::NamedFile>, opened: &OpenedStore) -> Stor
         lesson: opened.lesson.clone(),
         explained_log: opened.explained_log.clone(),
         capsule: opened.capsule.as_ref().map(|capsule| CapsuleSummary {
-            is_whole: capsule.includes_all_store_bytes(),
+            is_whole: capsule.can_be_analysed_again(),
             with_names: capsule.with_names,
             facts: capsule.facts(),
         }),

@@ -31,7 +31,7 @@ use storescope_model::result::outcome::StageName;
 use storescope_model::result::plan::{ExpectedPlanResult, Plan};
 use storescope_model::server_log::compare_server_log;
 use storescope_model::what_if::{OutcomeSummary, WhatIf};
-use storescope_model::{Location, Outcome, Progress};
+use storescope_model::{Finding, Location, Outcome, Progress};
 use storescope_view::browse::file_rows;
 use storescope_view::protocol::{Answer, Question};
 use storescope_view::report::script::{self, Script};
@@ -61,6 +61,11 @@ pub(crate) struct StoreSession {
     pub verification: Option<TrailingZerosCheckProgress>,
     /// True if the startup time comes from the clock, and not from the user or the input.
     follows_clock: bool,
+    /// Marks a report or a capsule, if the user has moved the startup of their store into the past.
+    past_startup: Option<Finding>,
+    /// The creation time of this result's first capsule. The later ones have the same, so that one
+    /// names file fits all of them.
+    capsule_time_ms: Option<i64>,
 }
 
 /// The maximum number of intermediate states to record for animating one recovery step. The
@@ -78,6 +83,8 @@ impl StoreSession {
             cache,
             verification: None,
             follows_clock: false,
+            past_startup: None,
+            capsule_time_ms: None,
             outcome: None,
             after_load: None,
             after_reput: None,
@@ -98,7 +105,10 @@ impl StoreSession {
     ) -> RecoveryOptions {
         let opened = self.analysis.opened();
         let mut options = options.with_config(opened.conf.as_ref());
-        let now_ms = now_ms.filter(|_| options.at.is_none() && opened.capsule.is_none());
+        let now_ms = now_ms.filter(|_| opened.capsule.is_none());
+        let times = options.at.zip(now_ms);
+        self.past_startup = times.and_then(|(at, now)| summary::past_startup(at, now));
+        let now_ms = now_ms.filter(|_| options.at.is_none());
         self.follows_clock = now_ms.is_some();
         options.at = options.at.or(now_ms);
         options
@@ -125,6 +135,7 @@ impl StoreSession {
         self.browse_state = BrowseState::new(&outcome, self.analysis.options());
         self.outcome = Some(outcome);
         self.is_counted = false;
+        self.capsule_time_ms = None;
         self.repaired = None;
     }
 
@@ -493,7 +504,8 @@ impl StoreSession {
     ) -> Result<String, WorkerError> {
         self.analysis.set_scope(AssessmentScope::default());
         let shows_checksums = options.with_names && options.format != report::Format::Svg;
-        let evidence = (self.analysis).evidence_for_output(shows_checksums, progress)?;
+        let mut evidence = (self.analysis).evidence_for_output(shows_checksums, progress)?;
+        evidence.findings.extend(self.past_startup.clone());
         if !self.analysis.opened().has_all_bytes() {
             return Ok(report::report_with_figures(evidence, options, figures));
         }
@@ -630,7 +642,12 @@ impl StoreSession {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<(String, Option<String>), WorkerError> {
         self.analysis.set_scope(AssessmentScope::default());
-        let packed = (self.analysis.starting_now()).capsule(with_names, now_ms, progress)?;
+        let created_ms = *self.capsule_time_ms.get_or_insert(now_ms);
+        let mut analysis = self
+            .analysis
+            .starting_now()
+            .with_finding(self.past_startup.clone());
+        let packed = analysis.capsule(with_names, created_ms, progress)?;
         let written = match page {
             Some(page) => packed.write_page(page, capsule),
             None => packed.write(capsule),

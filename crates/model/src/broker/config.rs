@@ -22,6 +22,15 @@ pub struct BrokerConf {
     pub release: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at: Option<i64>,
+    /// This and the next three are the options that the author of a capsule has given.
+    #[serde(default)]
+    pub replicas: Option<u32>,
+    #[serde(default)]
+    pub disk_usage: Option<u8>,
+    #[serde(default)]
+    pub has_no_marker: bool,
+    #[serde(default)]
+    pub has_no_backup: bool,
     /// The keys of `settings` that come from the broker's file; see
     /// [`super::RecoveryOptions::file_settings`]. In a capsule (a saved analysis), the other
     /// settings were given by the user.
@@ -59,6 +68,10 @@ impl BrokerConf {
             topics: BTreeMap::new(),
             release: None,
             at: None,
+            replicas: None,
+            disk_usage: None,
+            has_no_marker: false,
+            has_no_backup: false,
             host_settings: BTreeMap::new(),
         }
     }

@@ -144,7 +144,7 @@ impl RecoveryOptions {
     }
 
     /// Returns these options, with the unset ones filled in from `conf`: settings, topic settings,
-    /// release and startup time. Topic settings are taken only if these options have none.
+    /// release, startup time and what a capsule's author has stated. Topic settings are taken only if these options have none.
     ///
     /// A broker reads only one settings file. If one was applied before, the settings that `conf`
     /// took from its file are therefore ignored.
@@ -159,6 +159,10 @@ impl RecoveryOptions {
         }
         options.release = options.release.or_else(|| conf.release.clone());
         options.at = options.at.or(conf.at);
+        options.replicas = options.replicas.or(conf.replicas);
+        options.disk_usage = options.disk_usage.or(conf.disk_usage);
+        options.has_no_marker |= conf.has_no_marker;
+        options.has_no_backup |= conf.has_no_backup;
         options
     }
 

@@ -735,6 +735,7 @@ findings! {
         pub PARTIAL_SCANNED = "partial-scanned",
         pub PARTIAL_SEARCHED = "partial-searched",
         pub PARTIAL_UNREAD = "partial-unread",
+        pub PAST_STARTUP = "past-startup",
         pub POSITIONS_CLIENT_IDS = "positions-client-ids",
         pub POSITIONS_DEAD_LETTERS = "positions-dead-letters" as Workload,
         // Only the saved results of earlier releases have this one.

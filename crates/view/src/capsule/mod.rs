@@ -80,6 +80,10 @@ pub struct Manifest {
     /// unchanged.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edited: Option<String>,
+    /// True if the results cannot be computed again from the bytes, because the losses were counted
+    /// against the store before its edits.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub keeps_results: bool,
     pub schema: String,
     /// The format version of the stored analysis results.
     #[serde(default = "first_version")]
@@ -107,10 +111,14 @@ fn first_version() -> usize {
 }
 
 impl Manifest {
-    /// Returns true if the saved analysis includes every byte of the store, so that any analysis
-    /// can run again.
+    /// Returns true if the saved analysis includes every byte of the store.
     pub fn includes_all_store_bytes(&self) -> bool {
         self.files.iter().all(ManifestFile::is_complete)
+    }
+
+    /// Returns true if the capsule can stand for its store in any analysis.
+    pub fn can_be_analysed_again(&self) -> bool {
+        self.includes_all_store_bytes() && !self.keeps_results
     }
 
     /// Replaces the real names in all paths with placeholders such as `topic-1`, or restores the

@@ -29,6 +29,10 @@ impl Capsule {
             topics: options.topics.clone(),
             release: options.release.clone(),
             at: options.at,
+            replicas: options.replicas,
+            disk_usage: options.disk_usage,
+            has_no_marker: options.has_no_marker,
+            has_no_backup: options.has_no_backup,
             file_settings: options.file_settings.clone(),
             ..BrokerConf::new(StorePath::new(MANIFEST_FILE), options.settings.clone())
         }
@@ -67,8 +71,7 @@ fn read_capsule(
 
     let bytes = required_member(input_files, &folder.join(BYTES_FILE))?;
     let mut store = store_from_included_ranges(&manifest, bytes);
-    // A partial store cannot be analysed again, so it answers with the saved results.
-    if !manifest.includes_all_store_bytes() {
+    if !manifest.can_be_analysed_again() {
         store.attach_precomputed_results(evidence.clone());
     }
     Ok(Capsule {

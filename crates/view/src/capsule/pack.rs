@@ -113,9 +113,10 @@ impl Contents {
     fn into_capsule(self, created_ms: i64) -> PackedCapsule {
         let evidence = self.evidence;
         let broker = &evidence.outcome.broker;
+        let edited = edited_notice_from_findings(&evidence.findings, Language::English);
         let manifest = Manifest {
-            edited: edited_notice_from_findings(&evidence.findings, Language::English)
-                .map(|notice| notice.to_string()),
+            keeps_results: edited.is_some(),
+            edited: edited.map(|notice| notice.to_string()),
             schema: SCHEMA.to_owned(),
             evidence_version: stored::VERSION,
             tool: storescope_model::tool::version().to_owned(),

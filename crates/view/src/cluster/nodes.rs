@@ -39,6 +39,7 @@ impl Node {
             NodePlace::Folder(folder) => in_folder(route, Some(folder.clone())),
             NodePlace::Served(fragment) => Route {
                 node,
+                answers: route.answers.clone(),
                 ..Route::parse(fragment).in_view(route.view)
             },
             NodePlace::Elsewhere => Route {

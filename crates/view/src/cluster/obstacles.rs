@@ -201,6 +201,8 @@ impl ClusterWords<'_> {
         });
         let otherwise = self.step_past_refusal(log, is_left_out)?.otherwise;
         Some(OpenQuestion {
+            id: key.to_owned(),
+            other_premise: None,
             text: step(text.then(otherwise), problems, []),
             ask: self.sentence(keys::ASK_OLDER_FILES, facts),
             assumes_yes: is_left_out,

@@ -3,7 +3,7 @@
 use super::commands::unclean_election_of_all;
 use super::words::{ClusterWords, repair_command};
 use crate::summary::{
-    DescribedStep, OpenQuestion, OtherAnswer, ShellCommand, step, steps_for_findings,
+    DescribedStep, OpenQuestion, OtherAnswer, OtherPremise, ShellCommand, step, steps_for_findings,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -68,7 +68,9 @@ impl ClusterWords<'_> {
         // A slave can lack the last messages of a master that is gone, however it stopped.
         let may_lag = !comparison.has_partitions && !comparison.gone.possibly_stale.is_empty();
         let resends = comparison.resend_from_ms.is_some() && !is_blocked && !may_lag;
-        let question = |text, ask, problems, other_answer| OpenQuestion {
+        let question = |text: &str, ask, problems, other_answer| OpenQuestion {
+            id: text.to_owned(),
+            other_premise: None,
             text: step(self.sentence(text, facts! {}), problems, []),
             ask: self.sentence(ask, facts! {}),
             assumes_yes: true,
@@ -78,7 +80,17 @@ impl ClusterWords<'_> {
             self.question_about_older_files(),
             (!absent.is_empty()).then(|| {
                 let (text, ask) = (keys::QUESTION_NODES_RETURN, keys::ASK_NODES_RETURN);
-                question(text, ask, absent, OtherAnswer::Amends)
+                OpenQuestion {
+                    // With several absent nodes, the reply does not say which is gone.
+                    other_premise: match (
+                        &*comparison.absent_nodes,
+                        comparison.unnamed_absent_nodes,
+                    ) {
+                        ([only], ..=1) => Some(OtherPremise::Gone(only.clone())),
+                        _ => None,
+                    },
+                    ..question(text, ask, absent, OtherAnswer::Amends)
+                }
             }),
             may_lack_nodes.then(|| {
                 let (text, ask) = (keys::QUESTION_ALL_NODES, keys::ASK_ALL_NODES);
@@ -86,7 +98,10 @@ impl ClusterWords<'_> {
             }),
             resends.then(|| {
                 let (text, ask) = (keys::QUESTION_HOSTS_DOWN, keys::ASK_HOSTS_DOWN);
-                question(text, ask, Vec::new(), OtherAnswer::Amends)
+                OpenQuestion {
+                    other_premise: Some(OtherPremise::HostsStayedUp),
+                    ..question(text, ask, Vec::new(), OtherAnswer::Amends)
+                }
             }),
         ];
         questions.into_iter().flatten().collect()

@@ -47,6 +47,13 @@ pub(crate) fn invocation_for(comparison: &ReplicaComparison) -> Invocation {
 pub fn invocation_for_copies(comparison: &ReplicaComparison) -> Invocation {
     Invocation {
         paths: vec![NODE_PLACEHOLDER.to_owned(); comparison.nodes.len()],
+        options: Vec::from_iter(
+            comparison
+                .gone
+                .ids
+                .iter()
+                .map(|id| ("--gone".to_owned(), id.clone())),
+        ),
         is_archived: true,
         undo_file: "undo-dir".to_owned(),
         ..invocation_for(comparison)

@@ -33,9 +33,10 @@ impl StoreState {
         }
     }
 
-    /// Returns the text key of the state's name.
-    pub fn title(self) -> &'static str {
+    /// Returns the text key of the state's name, for a startup that is in the past or not.
+    pub fn title_at(self, is_past: bool) -> &'static str {
         match self {
+            Self::Started if is_past => keys::RESULT_THEN,
             Self::OnDisk => keys::STATE_ON_DISK,
             Self::Started => keys::RESULT_NOW,
             Self::Repaired => keys::STATE_REPAIRED,

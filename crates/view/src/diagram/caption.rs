@@ -5,6 +5,7 @@ use super::Diagram;
 use super::pin::{RADIUS, numbered_disc};
 use super::svg::{Element, group, path, text, text_width};
 use crate::Tone;
+use crate::common::store_state::StoreState;
 use storescope_language::{Language, keys};
 
 /// The room for a pin or for the number of a step.
@@ -45,8 +46,9 @@ const SMALL: Style = Style {
 #[derive(Default)]
 pub(crate) struct Caption {
     pub title: String,
-    /// Says that the store was edited.
+    /// Says that the store was edited, or that the startup is in the past.
     pub notice: String,
+    pub is_past: bool,
     pub verdict: String,
     /// A sentence after the verdict.
     pub lead: String,
@@ -89,7 +91,7 @@ impl Caption {
         let offset = format!("translate(0 {})", page.y);
         (page.elements).push(group("", diagram.elements).with_attribute("transform", offset));
         page.y += diagram.height + GAP;
-        page.key(&self.problems, language);
+        page.key(&self.problems, self.is_past, language);
         let number = |number| format!("{number}.");
         let bullet = |_| "•".to_owned();
         page.list(language.text(keys::PICTURE_STEPS), &self.steps, number);
@@ -156,13 +158,13 @@ impl Page {
         self.y += GAP / 2.0;
     }
 
-    fn key(&mut self, rows: &[KeyRow], language: Language) {
+    fn key(&mut self, rows: &[KeyRow], is_past: bool, language: Language) {
         if rows.is_empty() {
             return;
         }
         let titles = [
             keys::REPORT_CAUSE,
-            keys::REPORT_COST_AS_IT_IS,
+            StoreState::Started.title_at(is_past),
             keys::RESULT_AFTER_STEPS,
         ];
         self.row(SMALL, titles.map(|key| language.text(key)));

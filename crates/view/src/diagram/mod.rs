@@ -83,13 +83,13 @@ impl Diagram {
     }
 
     /// Puts two diagrams of one width one above the other, each below its heading.
-    pub(crate) fn stacked(parts: [(&str, Self); 2]) -> Self {
+    pub(crate) fn stacked<const N: usize>(parts: [(&str, Self); N]) -> Self {
         const HEADING: f64 = 30.0;
-        let [(_, first), _] = &parts;
+        let first = parts.first().map(|(_, first)| first);
         let mut all = Self {
-            width: first.width,
+            width: first.map_or(0.0, |first| first.width),
             height: 0.0,
-            label: first.label.clone(),
+            label: first.map(|first| first.label.clone()).unwrap_or_default(),
             elements: Vec::new(),
         };
         for (heading, part) in parts {

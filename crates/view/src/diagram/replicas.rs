@@ -45,7 +45,7 @@ pub(crate) fn draw(comparison: &ReplicaComparison, language: Language, width: f6
     let draw = |state| draw_logs(&diagnosis, state, language, width);
     let diagram = if diagnosis.action() == AdvisedAction::Repair {
         let states = [StoreState::Started, StoreState::Repaired];
-        Diagram::stacked(states.map(|state| (language.text(state.title()), draw(state))))
+        Diagram::stacked(states.map(|state| (language.text(state.title_at(false)), draw(state))))
     } else {
         draw(StoreState::Started)
     };

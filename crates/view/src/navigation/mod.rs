@@ -5,6 +5,8 @@
 //!
 //! | module | purpose |
 //! |---|---|
+//! | [`answers`] | The user's replies to the questions of the advice. |
+//! | [`inputs`] | The keys that tell the user's inputs apart. |
 //! | [`course`] | The page of the course, and the state of its figures. |
 //! | [`route`] | The navigation state, as it is written in a URL. |
 //! | [`drops`] | What a drop does to the open store. |
@@ -13,8 +15,10 @@
 //! | [`sections`] | The five sections and their views. |
 //! | [`stories`] | The stories of the sample stores. |
 
+pub mod answers;
 pub mod course;
 pub mod drops;
+pub mod inputs;
 pub mod lab;
 pub mod palette;
 pub mod route;

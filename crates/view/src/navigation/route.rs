@@ -6,7 +6,9 @@
 //!
 //! The page itself manages the browser's history, and each view parses its own filter text.
 
+use super::answers::Answers;
 use super::course::{self, CourseRoute};
+use super::inputs;
 pub use crate::common::store_state::StoreState;
 use crate::compare::designs::FaultScenario;
 use crate::course::scene::Scene;
@@ -118,7 +120,7 @@ impl View {
 pub enum StoreSource {
     /// One of the sample stores that are served with the page.
     Sample(String),
-    /// The user's own files, by their display name. Local files have no URL, so a link to such a
+    /// The user's own files, by their [key](inputs). Local files have no URL, so a link to such a
     /// store works only after the user selects the files again.
     Own(String),
     /// A capsule, which is a small .zip file with the analysis of a store. The value is a URL
@@ -137,7 +139,8 @@ impl StoreSource {
     /// Returns the store's display name.
     pub fn name(&self) -> &str {
         match self {
-            Self::Sample(name) | Self::Own(name) => name,
+            Self::Sample(name) => name,
+            Self::Own(key) => inputs::name_in(key),
             Self::Capsule(address) if address.starts_with(INLINE_PREFIX) => CAPSULE,
             Self::Capsule(address) => address.rsplit('/').next().unwrap_or(address),
         }
@@ -159,6 +162,9 @@ pub struct Route {
     pub asked: RecoveryOptions,
     /// The chosen node of a cluster, unless that is a folder of the input.
     pub node: Option<String>,
+    /// True if the user was looking at all nodes, and the view shows one because it must.
+    pub is_node_implied: bool,
+    pub answers: Answers,
     pub view: View,
     pub state: StoreState,
     /// The selected step. `None` shows the final state, and explains the decisive step.
@@ -229,6 +235,7 @@ impl Route {
             source: self.source.clone(),
             asked: options,
             node: self.node.clone(),
+            answers: self.answers.clone(),
             view: self.view,
             filters: if is_same_store {
                 self.filters.clone()
@@ -383,6 +390,7 @@ impl Route {
             DESIGNS => self.designs = Some(FaultScenario::from_id(value).unwrap_or_default()),
             FOLDER => options.store = Some(value.to_owned()),
             NODE => self.node = Some(value.to_owned()),
+            NODES => self.is_node_implied = value == ALL_NODES,
             RELEASE => options.release = Some(value.to_owned()),
             STARTUP_TIME => options.at = value.parse().ok(),
             REPLICAS => options.replicas = value.parse().ok().filter(|copies| *copies > 0),
@@ -405,7 +413,7 @@ impl Route {
             ZOOM => self.zoom = parse_range(value),
             RANGE => self.range = parse_range(value),
             PLACE => self.place = parse_location(value),
-            _ => {}
+            _ => self.answers.apply_parameter(key, value),
         }
     }
 
@@ -425,6 +433,10 @@ impl Route {
         }
         fragment.add_recovery_options(&self.asked);
         fragment.add_optional(NODE, self.node.as_ref());
+        fragment.add_optional(NODES, self.is_node_implied.then_some(ALL_NODES));
+        for (key, value) in self.answers.parameters() {
+            fragment.add(key, value);
+        }
         fragment.add_list(UNDONE, &self.undone);
         if self.view != View::default() {
             fragment.add(VIEW, self.view.id());
@@ -506,6 +518,8 @@ const CAPSULE: &str = "capsule";
 const DESIGNS: &str = "designs";
 const FOLDER: &str = "folder";
 const NODE: &str = "node";
+const NODES: &str = "nodes";
+const ALL_NODES: &str = "all";
 const RELEASE: &str = "release";
 const SETTING: &str = "set.";
 /// The URL parameter that lists the settings which come from the broker's settings file.
@@ -659,6 +673,8 @@ mod tests {
                 for chosen in &places {
                     let route = Route {
                         node: Some("k1:/data".to_owned()),
+                        is_node_implied: chosen.is_some(),
+                        answers: Route::parse("denied=a&denied=b,c&gone=1&gone=4&hosts=up").answers,
                         course: None,
                         source: source.clone(),
                         partition: None,

@@ -6,6 +6,7 @@ use crate::report::script::Script;
 use crate::report::{Figure, ReportOptions};
 use crate::results::overview::Overview;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use storescope_bytes::store::find::SearchResult;
 use storescope_bytes::store::{ReadError, StorePath};
 use storescope_language::Language;
@@ -113,7 +114,7 @@ pub enum Question {
     /// startup does not affect.
     QuickPlans { is_now: bool },
     /// Like [`Self::Cluster`], without those files.
-    QuickCluster(Box<RecoveryOptions>),
+    QuickCluster(Box<RecoveryOptions>, BTreeSet<String>),
     /// Returns the individual repairs that the user can combine.
     Remedies,
     /// Renders a repair plan as a shell script. All files are read to compute their checksums.
@@ -133,10 +134,9 @@ pub enum Question {
     Link,
     /// Exports the selected intact messages as a JSON Lines file.
     Messages(Box<ExportSelection>),
-    /// Compares the logs of all nodes in the input.
-    Replicas,
-    /// Like [`Self::Replicas`], under the version and the startup time of these options.
-    Cluster(Box<RecoveryOptions>),
+    /// Compares the logs of all nodes in the input, under the version and the startup time of these
+    /// options. The nodes with these IDs will never return.
+    Cluster(Box<RecoveryOptions>, BTreeSet<String>),
     /// Like [`Self::Report`], for all nodes of a comparison.
     ClusterReport {
         comparison: Box<ReplicaComparison>,
@@ -235,9 +235,8 @@ impl Question {
             | Self::AtRisk { .. }
             | Self::Check
             | Self::OtherNode { .. }
-            | Self::Replicas
-            | Self::Cluster(_)
-            | Self::QuickCluster(_)
+            | Self::Cluster(..)
+            | Self::QuickCluster(..)
             | Self::ClusterReport { .. }
             | Self::Figure { .. }
             | Self::WhatIf(_)

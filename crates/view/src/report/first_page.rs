@@ -4,8 +4,9 @@ use super::document::{Block, ColumnKey, Document, count_cell, join_sentences};
 use super::picture::{figure_tracks, result_diagram};
 use super::{ReportContext, ReportOptions, consequences};
 use crate::Tone;
+use crate::common::store_state::StoreState;
 use crate::results::{losses, reconcile, startup_time};
-use crate::summary::{CostLabels, Summary, amount, edited_notice};
+use crate::summary::{CostLabels, Summary, amount, edited_notice, past_notice};
 use storescope_language::{Sentence, keys, numbers};
 use storescope_model::contents::loss_table::LostTopic;
 use storescope_model::facts;
@@ -35,7 +36,8 @@ pub(super) fn write_first_page(
         None => keys::REPORT_METHOD,
     };
     document.push(Block::Title(title(report)));
-    document.blocks.extend(notice.map(Block::Notice));
+    let notices = notice.into_iter().chain(past_notice(outcome, language));
+    document.blocks.extend(notices.map(Block::Notice));
     document.push(Block::Metadata(metadata_lines(report)));
     let incident = &report.incident;
     // Without a problem, the conclusion rests on this.
@@ -102,7 +104,7 @@ pub(super) fn write_problems(summary: &Summary, document: &mut Document) {
     let columns = [
         ColumnKey::Number(keys::REPORT_PROBLEM_NUMBER),
         ColumnKey::Text(keys::REPORT_CAUSE),
-        ColumnKey::Text(keys::REPORT_COST_AS_IT_IS),
+        ColumnKey::Text(StoreState::Started.title_at(summary.is_past)),
         ColumnKey::Text(keys::RESULT_AFTER_STEPS),
     ];
     document.table(columns, rows.chain(others), usize::MAX);

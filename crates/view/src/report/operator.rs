@@ -29,6 +29,7 @@ pub(super) fn write_advice(report: &ReportContext<'_>, summary: &Summary, docume
         .and_then(plans::best_repair);
     if let Some(best) = best
         && summary.action == AdvisedAction::Repair
+        && !summary.is_hypothetical
     {
         let store = store_placeholders(&report.outcome.findings).join(" ");
         let how = report.sentence(keys::REPORT_HOW, &facts! { store = store });

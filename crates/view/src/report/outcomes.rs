@@ -6,6 +6,7 @@ use crate::diagram::pin::{Pin, Pins};
 use crate::diagram::tracks::{TrackOptions, Tracks};
 use crate::diagram::{Diagram, DiagramInput};
 use crate::layout::timeline::TimelineLayout;
+use crate::summary::past_notice;
 use storescope_model::contents::repaired::RepairedStartup;
 
 /// A way to draw the tracks.
@@ -25,9 +26,28 @@ pub(super) fn draw_outcomes(
     if !end.gets_ready() && !end.runs_without_directory() {
         unrepaired.diagram.mark_as_failed(language);
     }
-    let Some(RepairedStartup { outcome, losses }) = repaired else {
+    let Some(repaired) = repaired else {
         return unrepaired.diagram.with_legend(language);
     };
+    let window = (unrepaired.scale.from, unrepaired.scale.to);
+    let repaired = draw_repaired(draw, input, (options, window), pins, repaired);
+    let states = [
+        (StoreState::Started, unrepaired.diagram),
+        (StoreState::Repaired, repaired.diagram),
+    ];
+    let is_past = past_notice(input.outcome, language).is_some();
+    let parts = states.map(|(state, diagram)| (language.text(state.title_at(is_past)), diagram));
+    Diagram::stacked(parts).with_legend(language)
+}
+
+/// Draws the startup after the repair, with the rows of `input` and the log of `options`.
+pub(super) fn draw_repaired(
+    draw: Draw,
+    input: &DiagramInput<'_>,
+    (options, window): (&TrackOptions<'_>, (i64, i64)),
+    pins: Pins<'_>,
+    RepairedStartup { outcome, losses }: &RepairedStartup,
+) -> Tracks {
     let last = outcome.map.at(&outcome.trace, u32::MAX);
     let layout = TimelineLayout::new(outcome, &last);
     let data = DiagramData::new(
@@ -41,11 +61,11 @@ pub(super) fn draw_outcomes(
         ground: &layout,
         last: &last,
         data: &data.ordered_like(input.data),
-        language,
+        language: input.language,
     };
     let options = TrackOptions {
         log: options.log,
-        window: Some((unrepaired.scale.from, unrepaired.scale.to)),
+        window: Some(window),
         is_final: true,
         ..TrackOptions::compact(&input, &last, options.width)
     };
@@ -53,10 +73,5 @@ pub(super) fn draw_outcomes(
         all: &Pin::after_repair(pins.all),
         selected: None,
     };
-    let states = [
-        (StoreState::Started, unrepaired.diagram),
-        (StoreState::Repaired, draw(&input, &options, pins).diagram),
-    ];
-    let parts = states.map(|(state, diagram)| (language.text(state.title()), diagram));
-    Diagram::stacked(parts).with_legend(language)
+    draw(&input, &options, pins)
 }

@@ -1,7 +1,7 @@
 //! The diagrams of a report, and any diagram as SVG text.
 
 use super::markup::{STYLE, escape_html};
-use super::outcomes::draw_outcomes;
+use super::outcomes::{draw_outcomes, draw_repaired};
 use super::{FigureRecords, ReportContext};
 use crate::diagram::data::DiagramData;
 use crate::diagram::pin::Pins;
@@ -10,6 +10,7 @@ use crate::diagram::tracks::{self, TrackOptions, Tracks, axis};
 use crate::diagram::{Diagram, DiagramInput, paint};
 use crate::layout::timeline::TimelineLayout;
 use serde::{Deserialize, Serialize};
+use storescope_language::keys;
 use storescope_model::contents::log_records::LogWindow;
 use storescope_model::contents::loss_map::LossMap;
 use storescope_model::result::outcome::EndKind;
@@ -28,6 +29,8 @@ pub struct Figure {
     pub window: Option<(i64, i64)>,
     /// `None` is the state after recovery.
     pub step: Option<u32>,
+    /// True for the startup after the advised repair.
+    pub is_repaired: bool,
     pub caption: String,
 }
 
@@ -70,7 +73,18 @@ pub(super) fn figure_tracks(
     figure: &Figure,
     records: Option<&LogWindow>,
 ) -> Tracks {
-    draw(report, figure, records, tracks::draw_with_pins)
+    draw(report, figure, records, |input, options, pins| {
+        let style = tracks::draw_with_pins;
+        let unrepaired = style(input, options, pins);
+        let Some(repaired) = report.repaired.filter(|_| figure.is_repaired) else {
+            return unrepaired;
+        };
+        let window = (unrepaired.scale.from, unrepaired.scale.to);
+        let mut tracks = draw_repaired(style, input, (options, window), pins, repaired);
+        let title = report.translate(keys::STATE_REPAIRED);
+        tracks.diagram = Diagram::stacked([(title, tracks.diagram)]);
+        tracks
+    })
 }
 
 fn draw<T>(

@@ -9,13 +9,14 @@ use super::picture::{result_diagram, svg_file};
 use crate::diagram::Diagram;
 use crate::diagram::caption::{Caption, KeyRow};
 use crate::results::reconcile::describe_unlisted_losses;
-use crate::summary::{Summary, edited_notice};
+use crate::summary::{Summary, edited_notice, past_notice};
 use storescope_language::{Language, Sentence, keys};
 
 /// Returns the picture of one store. If the report has a figure, that chooses the view.
 pub(super) fn render(report: &ReportContext<'_>) -> String {
     let (summary, language) = (&report.summary, report.language);
-    let notice = edited_notice(report.outcome, language);
+    let notice =
+        edited_notice(report.outcome, language).or_else(|| past_notice(report.outcome, language));
     let mut caption = caption(title(report), metadata_lines(report), summary, language);
     caption.notice = notice.unwrap_or_default().to_string();
     caption.warnings = warnings(report).iter().map(Sentence::to_string).collect();
@@ -83,6 +84,7 @@ pub(crate) fn advice(summary: &Summary, language: Language) -> Caption {
     let steps = summary.steps.iter().filter(|_| !summary.only_starts());
     Caption {
         verdict: summary.headline.to_string(),
+        is_past: summary.is_past,
         problems: causes.chain(others).collect(),
         steps: steps
             .map(|step| step.split_off_placeholders().0.to_string())

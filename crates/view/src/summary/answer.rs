@@ -3,6 +3,7 @@
 use super::{DescribedStep, ListedCause, Summary, join_sentences, step};
 use crate::Tone;
 use crate::diagram::pin::tone_among;
+use crate::navigation::route::Route;
 use std::collections::BTreeSet;
 use std::mem::take;
 use storescope_language::{Language, Sentence, keys};
@@ -25,12 +26,24 @@ pub struct Answer {
 
 /// A premise of the steps that only the operator can settle.
 pub struct OpenQuestion {
+    pub id: String,
     /// One sentence with the assumption, and then what to do otherwise.
     pub text: DescribedStep,
     /// The premise as a question for yes or no.
     pub ask: Sentence,
     pub assumes_yes: bool,
     pub other_answer: OtherAnswer,
+    pub other_premise: Option<OtherPremise>,
+}
+
+/// The premise under which to analyse again if an assumption is wrong.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum OtherPremise {
+    /// The data has this many copies.
+    Replicas(u32),
+    /// The node with this ID will never return.
+    Gone(String),
+    HostsStayedUp,
 }
 
 /// What becomes of the steps if an assumption is wrong.
@@ -45,10 +58,38 @@ pub enum OtherAnswer {
 /// The question of an answer, for a view that can show the steps for either reply.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Choice {
+    id: String,
+    other_premise: Option<OtherPremise>,
     pub question: Sentence,
     /// The reply that [`Summary::steps`] assume.
     pub assumes_yes: bool,
     pub other_steps: Vec<DescribedStep>,
+}
+
+impl Choice {
+    /// Returns true if [`Self::other_steps`] apply.
+    pub fn is_denied_in(&self, route: &Route) -> bool {
+        route.answers.denied.contains(&self.id)
+    }
+
+    /// Returns `route` with the reply. If the analysis can be repeated under the other premise, the
+    /// reply sets that, so that every view and export follows it.
+    pub fn route_with_reply(&self, route: &Route, is_yes: bool, can_analyse_again: bool) -> Route {
+        let mut next = route.clone();
+        next.answers.denied.remove(&self.id);
+        match &self.other_premise {
+            _ if is_yes == self.assumes_yes => {}
+            Some(OtherPremise::HostsStayedUp) => next.answers.cluster.hosts_stayed_up = true,
+            Some(OtherPremise::Gone(id)) if can_analyse_again => {
+                next.answers.cluster.gone.insert(id.clone());
+            }
+            Some(OtherPremise::Replicas(copies)) if can_analyse_again => {
+                next.asked.replicas = Some(*copies);
+            }
+            _ => next.answers.denied.extend([self.id.clone()]),
+        }
+        next
+    }
 }
 
 impl OpenQuestion {
@@ -56,6 +97,8 @@ impl OpenQuestion {
         let (_, otherwise) = self.text.sentence.clone().split_first_sentence();
         let otherwise = step(otherwise, Vec::new(), self.text.commands.clone());
         Choice {
+            id: self.id.clone(),
+            other_premise: self.other_premise.clone(),
             question: self.ask.clone(),
             assumes_yes: self.assumes_yes,
             other_steps: match self.other_answer {
@@ -110,6 +153,8 @@ impl Answer {
             steps,
             steps_without_copy,
             is_fix_export: false,
+            is_past: false,
+            is_hypothetical: false,
             options: Vec::new(),
             lost: 0,
             is_lower_bound: false,

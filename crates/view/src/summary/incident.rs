@@ -76,7 +76,10 @@ impl Diagnosed<'_> {
             harm: harm(context, &harms)
                 .then(earlier_loss_beside_cause(context))
                 .then(unread_files(context)),
-            remedy: remedy(context),
+            remedy: match summary.is_hypothetical {
+                true => Sentence::default(),
+                false => remedy(context),
+            },
             assumptions: basis::assumptions(context),
             uncounted_harms: uncounted::of_causes(context, FindingText::HarmLabel)
                 .into_iter()

@@ -13,6 +13,7 @@ mod drawback;
 mod further_costs;
 pub mod happened;
 mod headline;
+mod hypothetical;
 mod incident;
 mod invocation;
 mod known;
@@ -30,13 +31,16 @@ mod warnings;
 
 pub use answer::Answer;
 pub use answer::Choice;
-pub(crate) use answer::{OpenQuestion, OtherAnswer};
+pub(crate) use answer::{OpenQuestion, OtherAnswer, OtherPremise};
 pub use basis::role_label;
 pub(crate) use basis::stated_premises;
 pub use conditions::plan_conditions;
 pub use consequence::consequence;
 pub(crate) use consequence::startup_result;
 pub use cost_labels::CostLabels;
+pub use hypothetical::{
+    edited_notice, edited_notice_from_findings, is_edited, past_notice, past_startup,
+};
 pub use incident::Incident;
 pub use invocation::{Invocation, ShellCommand};
 pub use placeholders::{describe_placeholders, store_placeholders};
@@ -55,7 +59,7 @@ use storescope_model::facts;
 use storescope_model::result::advice::{AdvisedAction, StatedStep};
 use storescope_model::result::losses::LossCount;
 use storescope_model::result::plan::Plan;
-use storescope_model::{Fact, Facts, Finding, Outcome, ids};
+use storescope_model::{Fact, Facts, Finding, Outcome};
 
 /// The localized result of an assessment, in the order in which it is shown.
 #[derive(Clone, Debug, PartialEq)]
@@ -95,6 +99,10 @@ pub struct Summary {
     pub fix: Option<Sentence>,
     /// True if the fix is to export the messages that an earlier startup truncated.
     pub is_fix_export: bool,
+    /// True if the startup lies in the past.
+    pub is_past: bool,
+    /// True if this was saved for an edited copy or for the past, and so has nothing to run.
+    pub is_hypothetical: bool,
     /// The conditions under which the advice holds, and what the advice does not cover.
     pub conditions: Vec<Sentence>,
     /// One row for each plan, best first. It is empty if the only plan is to start the store as it
@@ -175,6 +183,7 @@ impl Summary {
     pub fn restart_warning(&self, language: Language) -> Option<Sentence> {
         let loses = |cause: &ListedCause| cause.costs.tone == Tone::Lost;
         let must_stay_stopped = match self.action {
+            _ if self.is_hypothetical => false,
             AdvisedAction::Start => false,
             AdvisedAction::Unknown => self.causes.iter().any(loses),
             _ => !self.is_fix_export,
@@ -291,7 +300,11 @@ impl Diagnosed<'_> {
     ) -> Summary {
         let context = SummaryContext::new(self, language, invocation);
         let price = conditions::price_of_repair(&context, keys::EFFECT_FILLERS_SHORT);
-        summarise(&context, hazards, price)
+        let mut summary = summarise(&context, hazards, price);
+        summary
+            .conditions
+            .splice(0..0, past_notice(self.outcome, language));
+        summary
     }
 
     /// Returns each problem with the indexes of its `findings`, and with its cause and cost in
@@ -367,6 +380,7 @@ fn summarise(
         basis: basis::basis_line(context),
         ..summary
     }
+    .without_hypothetical_advice(context.outcome, context.plans, context.language)
 }
 
 /// Diagnoses and words a result that comes without an [`Analysis`](storescope_engine::Analysis).
@@ -405,28 +419,6 @@ pub(crate) fn with_diagnosis<T>(
         outcome,
         plans: plans.unwrap_or_default(),
     })
-}
-
-/// Returns the notice that heads every view and export of an edited store, or `None` if the files
-/// were recovered as they are.
-pub fn edited_notice(outcome: &Outcome, language: Language) -> Option<Sentence> {
-    edited_notice_from_findings(&outcome.findings, language)
-}
-
-/// Returns the notice for an edited store if `findings`, the findings from opening it, say that it
-/// was edited.
-pub fn edited_notice_from_findings(findings: &[Finding], language: Language) -> Option<Sentence> {
-    let is_edited = findings.iter().any(reports_edited_store);
-    is_edited.then(|| language.sentence(keys::SUMMARY_EDITED, &facts! {}))
-}
-
-fn is_edited(outcome: &Outcome) -> bool {
-    outcome.findings.iter().any(reports_edited_store)
-}
-
-/// Returns true if the finding says that the store was edited before the recovery.
-fn reports_edited_store(finding: &Finding) -> bool {
-    [ids::CHANGED_COPY, ids::LAB_COPY].contains(&finding.id.as_str())
 }
 
 /// The inputs of a summary, with the values that all its parts need.

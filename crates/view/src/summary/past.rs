@@ -20,6 +20,7 @@ impl Summary {
         plans: Option<&[Plan]>,
         language: Language,
     ) -> Self {
+        self.is_past = true;
         let Some(time) = outcome
             .options
             .at

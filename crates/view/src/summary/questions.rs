@@ -3,7 +3,7 @@
 use super::invocation::AS_ONLY_COPY;
 use super::names::{first_fact, list_names};
 use super::steps::worded_with_command;
-use super::{DescribedStep, OpenQuestion, OtherAnswer, SummaryContext, step};
+use super::{DescribedStep, OpenQuestion, OtherAnswer, OtherPremise, SummaryContext, step};
 use storescope_advice::{AdvisedStep, Assumption, Question};
 use storescope_language::{FindingText, keys};
 use storescope_model::edit::Edit;
@@ -40,6 +40,8 @@ fn question_of_step(context: &SummaryContext<'_>, advised: &AdvisedStep) -> Opti
     let assumption = text(FindingText::Question).filter(|text| !text.is_empty())?;
     let both = assumption.then(text(FindingText::Otherwise)?);
     Some(OpenQuestion {
+        id: finding.id.to_string(),
+        other_premise: None,
         text: step(both, advised.problems().to_vec(), []),
         ask: text(FindingText::Ask)?,
         assumes_yes: true,
@@ -126,6 +128,12 @@ fn describe_question(context: &SummaryContext<'_>, question: &Question) -> OpenQ
             Assumption::HasReplica | Assumption::HasCopy => OtherAnswer::LacksCopy,
             _ => OtherAnswer::Replaces,
         },
+        other_premise: match (question.assumption, basis.role.id.as_str()) {
+            (Assumption::Role, node_roles::UNKNOWN) => Some(OtherPremise::Replicas(2)),
+            (Assumption::HasReplica, _) => Some(OtherPremise::Replicas(1)),
+            _ => None,
+        },
+        id: text,
     }
 }
 

@@ -11,6 +11,7 @@ use storescope_model::facts;
 use storescope_view::cluster::nodes::{Node, NodePlace, ServedCluster, route_to_all_nodes};
 use storescope_view::cluster::summary::cluster_summary;
 use storescope_view::cluster::words::invocation_for_copies;
+use storescope_view::navigation::answers::ClusterAnswers;
 use storescope_view::navigation::route::Route;
 use storescope_view::protocol::StoreSummary;
 use storescope_view::summary::{Invocation, Summary};
@@ -23,6 +24,7 @@ pub struct Cluster {
     /// True while a worker reads the files that `comparison` has left out.
     pub is_provisional: bool,
     pub options: RecoveryOptions,
+    pub answers: ClusterAnswers,
     /// How `storescope open` named the nodes, if it has compared them.
     pub invocation: Option<Invocation>,
     files: Rc<InputFiles>,
@@ -34,6 +36,7 @@ impl Cluster {
         files: &Rc<InputFiles>,
         summary: &StoreSummary,
         options: &RecoveryOptions,
+        answers: ClusterAnswers,
     ) -> Option<Self> {
         let stores = summary.stores.iter().map(|folder| Node {
             name: if folder == "." { &summary.name } else { folder }.clone(),
@@ -48,6 +51,7 @@ impl Cluster {
             comparison: None,
             is_provisional: false,
             options: options.clone(),
+            answers,
             invocation: None,
             files: files.clone(),
         };
@@ -63,11 +67,35 @@ impl Cluster {
         let served = serde_json::from_str(json).map_err(|error| error.to_string());
         let comparison = served.and_then(|served: ServedCluster| {
             (self.nodes, self.invocation) = (served.nodes, Some(served.invocation));
-            served.comparison.map(PtrEqRc::new)
+            served.comparison
         });
         let explain = |why| Explanation::new("not-compared", facts! { why = why });
-        self.comparison = Some(comparison.map_err(explain));
+        self.set_comparison(comparison.map_err(explain));
         self
+    }
+
+    pub fn set_comparison(&mut self, comparison: Result<ReplicaComparison, Explanation>) {
+        self.comparison = Some(comparison.map(|mut comparison| {
+            comparison
+                .resend_from_ms
+                .take_if(|_| self.answers.hosts_stayed_up);
+            PtrEqRc::new(comparison)
+        }));
+    }
+
+    /// Returns these nodes under other answers. Unless `storescope open` has compared them, they
+    /// must be compared again.
+    pub fn with_answers(&self, answers: ClusterAnswers) -> Self {
+        let cluster = Self {
+            comparison: None,
+            is_provisional: false,
+            answers,
+            ..self.clone()
+        };
+        match input::cluster_served_by_cli().filter(|_| self.files.is_served) {
+            Some(json) => cluster.served(&json),
+            None => cluster,
+        }
     }
 
     /// Returns true if another comparison would have the same result, or would not be shown.
@@ -155,13 +183,11 @@ impl Cluster {
                 ("--broker", self.options.release.clone()),
                 ("--at", self.options.at.map(|time| time.to_string())),
             ];
-            Invocation {
-                options: options
-                    .into_iter()
-                    .filter_map(|(name, value)| Some((name.to_owned(), value?)))
-                    .collect(),
-                ..invocation_for_copies(comparison)
-            }
+            let options = options.into_iter();
+            let options = options.filter_map(|(name, value)| Some((name.to_owned(), value?)));
+            let mut invocation = invocation_for_copies(comparison);
+            invocation.options.splice(0..0, options);
+            invocation
         });
         cluster_summary(comparison, language, &invocation)
     }

@@ -83,6 +83,7 @@ pub enum AppMsg {
     LanguageLoaded(Language),
     SetTheme(Theme),
     SetDialog(Option<Dialog>),
+    PasteLog(AttrValue),
     // Results of background work.
     WalkProgress(u32, FolderWalkProgress),
     Listed(u32, Rc<InputFiles>),
@@ -123,6 +124,9 @@ struct App {
     /// The open dialog. The root component holds it, because the header opens dialogs and a sibling
     /// component renders them.
     dialog: Option<Dialog>,
+    /// The log that the user has pasted, with the input and the node that it is for. It is too long
+    /// for the address.
+    pasted_log: Option<(Option<StoreSource>, Option<String>, AttrValue)>,
     is_dragging: bool,
     _listeners: Vec<EventListener>,
 }
@@ -151,6 +155,7 @@ impl Component for App {
             theme: Theme::current(),
             samples: None,
             dialog: None,
+            pasted_log: None,
             is_dragging: false,
             _listeners: Self::listen_to_window(ctx),
         }
@@ -212,6 +217,10 @@ impl Component for App {
                 theme.save_and_apply();
             }
             AppMsg::SetDialog(dialog) => self.dialog = dialog,
+            AppMsg::PasteLog(log) => {
+                let route = router.route();
+                self.pasted_log = Some((route.source.clone(), route.asked.store.clone(), log));
+            }
             AppMsg::WalkProgress(token, progress) => {
                 return loader.set_load_stage(token, LoadStage::Walking(progress));
             }
@@ -367,6 +376,7 @@ impl App {
         let is_new_history_entry = matches!(navigation, Navigation::To(_));
         let mut next = self.router.route().navigate(navigation);
         self.loader.keep_release(self.router.route(), &mut next);
+        self.loader.leave_implied_node(&mut next);
         if next == *self.router.route() {
             return false;
         }
@@ -443,7 +453,7 @@ impl App {
             };
         }
         let awaited_store = match &self.router.route().source {
-            Some(StoreSource::Own(name)) => Some(name.as_str()),
+            Some(source @ StoreSource::Own(_)) => Some(source.name()),
             _ => None,
         };
         let example = self.loader.example.clone().map(|loaded| {
@@ -472,6 +482,8 @@ impl App {
             comparison_worker: ComparisonWorkerHandle(link.callback(AppMsg::Compare)),
             on_navigate: link.callback(AppMsg::Navigate),
             course: self.course_place(&loaded.source),
+            pasted_log: self.log_pasted_for(loaded),
+            paste_log: link.callback(AppMsg::PasteLog),
         });
         html! {
             <OpenStoreScreen key={format!("{}.{}", loaded.token, self.loader.queries.view_generation)} {view}
@@ -480,6 +492,17 @@ impl App {
                 quick_plans={self.loader.queries.quick_plans.clone()}
                 set_dialog={link.callback(AppMsg::SetDialog)}
                 simulate_repair={link.callback(AppMsg::SimulateRepair)} />
+        }
+    }
+
+    fn log_pasted_for(&self, loaded: &LoadedStore) -> AttrValue {
+        match &self.pasted_log {
+            Some((Some(source), store, log))
+                if *source == loaded.source && *store == loaded.options.store =>
+            {
+                log.clone()
+            }
+            _ => AttrValue::default(),
         }
     }
 

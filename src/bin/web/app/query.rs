@@ -3,6 +3,7 @@
 //! On the wire, a query is a [`Question`] and a reply is an [`Answer`]. This module is the only
 //! place that pairs their variants.
 
+use std::collections::BTreeSet;
 use storescope_bytes::store::find::SearchResult;
 use storescope_bytes::store::{ReadError, StorePath};
 use storescope_language::Language;
@@ -184,13 +185,14 @@ queries! {
     ExportClusterReport { comparison: Box<ReplicaComparison>, options: ReportOptions }
         = Question::ClusterReport { comparison, options }
         => Answer::Report(String);
-    CompareReplicas { options: Box<RecoveryOptions> } = Question::Cluster(options)
+    CompareReplicas { options: Box<RecoveryOptions>, gone: BTreeSet<String> } = Question::Cluster(options, gone)
         => Answer::Replicas(Result<Box<ReplicaComparison>, Explanation>);
     Plans { is_about_to_start: bool } = if is_about_to_start { Question::PlansNow } else { Question::Plans }
         => Answer::Plans(Result<Vec<Plan>, String>);
     QuickPlans { is_about_to_start: bool } = Question::QuickPlans { is_now: is_about_to_start }
         => Answer::QuickPlans(Option<Vec<Plan>>);
-    CompareReplicasQuickly { options: Box<RecoveryOptions> } = Question::QuickCluster(options)
+    CompareReplicasQuickly { options: Box<RecoveryOptions>, gone: BTreeSet<String> }
+        = Question::QuickCluster(options, gone)
         => Answer::QuickReplicas(Result<(Box<ReplicaComparison>, bool), Explanation>);
     Repairs = Question::Remedies
         => Answer::Remedies(Result<Vec<Repair>, String>);

@@ -79,11 +79,11 @@ impl QueryDispatcher {
         }
         let compares_nodes = matches!(
             query.question,
-            Question::Cluster(_) | Question::QuickCluster(_)
+            Question::Cluster(..) | Question::QuickCluster(..)
         );
         let reads_the_rest = match query.question {
             Question::Plans | Question::PlansNow => self.quick_plans.is_some(),
-            Question::Cluster(_) => true,
+            Question::Cluster(..) => true,
             _ => false,
         };
         match self.workers.send_query(role, query.question) {

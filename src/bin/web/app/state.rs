@@ -24,6 +24,7 @@ use storescope_view::navigation::sections;
 use storescope_view::navigation::stories;
 use storescope_view::protocol::{OutcomeChunk, OutcomeDetail, StoreSummary};
 use storescope_view::results::overview::Overview;
+use storescope_view::summary;
 use wasm_bindgen::JsValue;
 
 /// The screen that the application shows.
@@ -230,12 +231,20 @@ impl LoadedStore {
         matches!(self.source, StoreSource::Own(_)) && self.summary.capsule.is_none()
     }
 
-    /// Returns true if the user has moved the startup of their own store into the past.
+    /// Returns true if the user, or the author of the capsule, has moved the startup of their own
+    /// store into the past.
     pub fn starts_in_the_past(&self) -> bool {
-        /// A time that was typed in as the present stays that for a while.
-        const GRACE_MS: i64 = 10 * 60_000;
-        let now = js_sys::Date::now() as i64;
-        self.is_users_live_store() && (self.options.at).is_some_and(|at| at < now - GRACE_MS)
+        let is_past = |at| summary::past_startup(at, js_sys::Date::now() as i64).is_some();
+        match self.summary.capsule {
+            Some(_) => summary::past_notice(&self.outcome, Language::English).is_some(),
+            None => self.is_users_live_store() && self.options.at.is_some_and(is_past),
+        }
+    }
+
+    /// Returns true if the user, or the author of the capsule, has edited the store.
+    pub fn is_simulation(&self) -> bool {
+        !self.options.has_no_store_edits()
+            || self.summary.capsule.is_some() && summary::is_edited(&self.outcome)
     }
 
     /// Returns the options with the startup time that the recovery used, which may be the clock's.
@@ -263,7 +272,7 @@ impl LoadedStore {
         match view {
             View::Partitions => !self.outcome.partitions.is_empty(),
             View::Lesson => self.summary.lesson.is_some(),
-            View::Plans => self.options.has_no_store_edits(),
+            View::Plans => !self.is_simulation(),
             View::Messages | View::Queues | View::Index | View::Bytes => self.has_any_bytes(),
             View::Lab => self.has_file_contents(),
             _ => true,

@@ -52,17 +52,20 @@ fn all_nodes_each_node_and_the_report_agree_on_a_cluster() -> Result<()> {
     })?;
     browser.click("#export-close")?;
 
-    // A view of one node chooses that node, so it says the same as after a choice in the menu.
+    // A view of one node says which that is, and the way back leads to all nodes.
     browser.click("[data-section='consumers']")?;
     browser.wait_for_hash("folder=n1")?;
     browser.wait_until_idle()?;
-    browser.show("recovery")?;
-    browser.wait_for_element("#happened")?;
+    assert!(browser.text("#one-node")?.contains("n1"));
+    browser.click("[data-section='result']")?;
+    browser.wait_for_element("#replica-map")?;
     assert_eq!(browser.text("#verdict")?, headline);
 
     browser.fill("#stores", "n3/data")?;
     browser.wait_for_hash("folder=n3")?;
     browser.wait_until_idle()?;
+    browser.show("recovery")?;
+    browser.wait_for_element("#happened")?;
     assert_eq!(browser.text("#verdict")?, headline);
     browser.show("result")?;
     assert!(browser.text("#one-node")?.contains("n3"));

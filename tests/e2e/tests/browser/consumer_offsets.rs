@@ -129,6 +129,12 @@ fn a_pasted_log_is_compared_with_the_recovery_line_by_line() -> Result<()> {
     browser.fill("#own-log-pasted", BROKER_LOG)?;
     browser.wait_data("#own-log-held", "same", "2")?;
     assert_eq!(browser.data("#own-log-held", "others")?, "1");
+
+    // The log stays when one of its links is followed.
+    browser.click("#own-log .log button")?;
+    browser.wait_data(".workbench", "shown", "recovery")?;
+    browser.js("history.back()", &serde_json::json!([]))?;
+    browser.wait_data("#own-log-held", "same", "2")?;
     assert_eq!(browser.console_errors()?, [""; 0]);
     Ok(())
 }

@@ -5,6 +5,7 @@ mod accessibility;
 mod basis;
 mod boot;
 mod capsule_buttons;
+mod choices;
 mod client;
 mod cluster;
 mod consumer_offsets;

@@ -63,21 +63,6 @@ fn a_link_opens_the_repaired_store_which_can_be_played_and_browsed() -> Result<(
 }
 
 #[test]
-fn the_other_reply_changes_the_steps_in_place() -> Result<()> {
-    let browser = Browser::at_sample("flipped-byte", "&view=result")?;
-    browser.advice()?;
-    assert!(browser.text("#fix")?.contains("storescope repair"));
-    browser.click("#reply-no")?;
-    browser.wait_for_element("#reply-no[aria-pressed=true]")?;
-    let steps = browser.text("#fix")?;
-    assert!(
-        steps.contains("storescope replicas") && !steps.contains("storescope repair"),
-        "{steps}"
-    );
-    Ok(())
-}
-
-#[test]
 fn messages_that_only_the_absent_config_could_explain_are_uncertain() -> Result<()> {
     let store = stores::recorded("advice/operations", "rocketmq-five-items")?;
     let browser = Browser::on_start_page()?;

@@ -3,3 +3,4 @@
 pub mod document;
 mod exports;
 mod redaction;
+mod sharing;

@@ -1,6 +1,6 @@
 //! Adds dropped files to the open store, or lets them replace it.
 
-use super::Loader;
+use super::{Loader, register};
 use crate::app::input::InputFiles;
 use crate::app::routing::Router;
 use crate::app::state::{LoadStage, Screen};
@@ -98,17 +98,18 @@ impl Loader {
         self.on_files_ready(router, token, Ok(latest.alternative));
     }
 
-    /// Keeps the view, the version and the settings when files are added. Steps and edits refer to
+    /// Keeps the view, the options and the answers when files are added. Steps and edits refer to
     /// the earlier files, so they are reset.
-    fn keep_view_for(&self, router: &mut Router, files: &InputFiles) {
+    fn keep_view_for(&mut self, router: &mut Router, files: &Rc<InputFiles>) {
         if !matches!(self.screen, Screen::Recovery(_)) {
             return;
         }
-        let source = StoreSource::Own(files.names.name.clone());
+        let source = register(&mut self.inputs, files, router.route());
         let is_same_folder = files.names.is_folder;
         let options = router.route().asked.clone();
         router.replace(Route {
             view: router.route().view,
+            answers: router.route().answers.clone(),
             asked: RecoveryOptions {
                 store: options.store.filter(|_| is_same_folder),
                 edits: Vec::new(),

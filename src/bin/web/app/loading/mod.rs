@@ -22,12 +22,12 @@ use crate::landing::fetch;
 use crate::landing::samples::Sample;
 use gloo::timers::callback::Timeout;
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::rc::Rc;
 use storescope_language::Language;
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::result::preview::StartupPreview;
 use storescope_view::navigation::drops::DropAction;
+use storescope_view::navigation::inputs::KnownInputs;
 use storescope_view::navigation::route::{Route, StoreSource};
 use storescope_view::protocol::{Request, Response, StoreSummary};
 use yew::html::Scope;
@@ -56,9 +56,9 @@ pub struct Loader {
     pub cluster: Option<PtrEqRc<Cluster>>,
     /// The input that was open before the drop that is being read.
     input_before_drop: Option<drops::EarlierInput>,
-    /// Earlier inputs and the stores that `storescope open` serves, by name, so that links and the
-    /// back button can return to them.
-    inputs_by_name: BTreeMap<String, Rc<InputFiles>>,
+    /// Earlier inputs and the stores that `storescope open` serves, so that links and the back
+    /// button can return to them.
+    inputs: KnownInputs<PtrEqRc<InputFiles>>,
     summary: Option<StoreSummary>,
     partial_outcome: Rc<RefCell<PartialOutcome>>,
     /// True if file space that was assumed to hold only zeros turned out to hold data. The worker's
@@ -76,7 +76,7 @@ impl Loader {
     pub fn new(link: &Scope<App>, served_inputs: Vec<InputFiles>) -> Self {
         let partial_outcome = Rc::default();
         let on_event = results::worker_event_callback(link.clone(), Rc::clone(&partial_outcome));
-        let by_name = |files: InputFiles| (files.names.name.clone(), files.into());
+        let by_name = |files: InputFiles| (files.names.name.clone(), PtrEqRc::new(files));
         Self {
             link: link.clone(),
             queries: QueryDispatcher::new(link.clone(), Workers::new(on_event)),
@@ -89,7 +89,7 @@ impl Loader {
             latest_drop: None,
             cluster: None,
             input_before_drop: None,
-            inputs_by_name: served_inputs.into_iter().map(by_name).collect(),
+            inputs: KnownInputs::new(served_inputs.into_iter().map(by_name)),
             summary: None,
             partial_outcome,
             awaits_revised_outcome: false,
@@ -110,8 +110,18 @@ impl Loader {
 
     /// Opens the store of the current route, unless the `old` one had the same store and options.
     pub fn follow_route(&mut self, router: &mut Router, old: &Route) {
-        let route = router.route().clone();
+        let mut route = router.route().clone();
+        // A link may have only the name of an input.
+        if let Some(StoreSource::Own(name)) = &mut route.source
+            && let Some((key, _)) = self.inputs.find(name).filter(|(key, _)| key != name)
+        {
+            name.clone_from(key);
+            router.replace(route.clone());
+        }
         if old.source == route.source && old.asked == route.asked {
+            if self.load.is_none() {
+                self.follow_answers(&route.answers.cluster);
+            }
             // The course also replaces the screen of a drop that failed.
             if route.course.is_some() && route.source.is_none() {
                 self.screen = Screen::Landing;
@@ -259,12 +269,15 @@ impl Loader {
             return;
         }
         let on_event = forward_preview(self.link.clone(), token);
-        let source = StoreSource::Own(files.names.name.clone());
-        let options = router
-            .route()
-            .recovery_options_for_store(&source)
-            .cloned()
-            .unwrap_or_default();
+        // The sizes are not known yet, so the name must show whether the address waits for this.
+        let route = router.route();
+        let is_awaited = matches!(&route.source, Some(source @ StoreSource::Own(key))
+            if source.name() == files.names.name && self.inputs.find(key).is_none());
+        let options = if is_awaited {
+            route.asked.clone()
+        } else {
+            RecoveryOptions::default()
+        };
         // The preview is optional, so the load continues if its worker cannot be started.
         self.preview_worker = WorkerConnection::start("glance", on_event).ok();
         if let Some(worker) = &self.preview_worker {
@@ -332,11 +345,8 @@ impl Loader {
             Err(error) => return self.fail_load(error),
         };
         load.name.clone_from(&files.names.name);
-        // A dropped store has no name until now. Its files are kept under that name, so that a link
-        // or the back button can reopen it.
-        if let StoreSource::Own(name) = &mut load.source {
-            name.clone_from(&files.names.name);
-            self.inputs_by_name.insert(name.clone(), files.clone());
+        if is_own(&load.source) {
+            load.source = register(&mut self.inputs, &files, router.route());
         }
         // If the URL names this store, its options apply.
         if let Some(options) = router.route().recovery_options_for_store(&load.source) {
@@ -422,8 +432,8 @@ impl Loader {
             StoreSource::Capsule(address) => {
                 self.load_files(source, options, fetch_capsule(address))
             }
-            StoreSource::Own(name) => match self.inputs_by_name.get(&name).cloned() {
-                Some(files) => self.load_files(source, options, async { Ok(files) }),
+            StoreSource::Own(key) => match self.inputs.find(&key).cloned() {
+                Some((_, files)) => self.load_files(source, options, async { Ok(files.0) }),
                 // The page does not have the files of this local store, so the landing page asks
                 // the user to drop them again.
                 None => self.screen = Screen::Landing,
@@ -488,6 +498,20 @@ impl Loader {
             self.fail_load(FailureCause::WorkerCrash(CrashReason::Error(error)));
         }
     }
+}
+
+/// Remembers the user's files, and returns the source by which an address refers to them.
+fn register(
+    inputs: &mut KnownInputs<PtrEqRc<InputFiles>>,
+    files: &Rc<InputFiles>,
+    route: &Route,
+) -> StoreSource {
+    let address = match &route.source {
+        Some(StoreSource::Own(key)) => Some(key.as_str()),
+        _ => None,
+    };
+    let listing = (files.names.files.iter().map(String::as_str)).zip(files.sizes.iter().copied());
+    StoreSource::Own(inputs.register(PtrEqRc(files.clone()), &files.names.name, listing, address))
 }
 
 async fn fetch_sample(id: String) -> Result<InputFiles, FailureCause> {

@@ -3,15 +3,15 @@
 use super::Loader;
 use crate::app::cluster::Cluster;
 use crate::app::routing::Router;
-use crate::app::state::{PtrEqRc, Screen};
+use crate::app::state::{LoadedStore, PtrEqRc, Screen};
 use crate::app::workers::WorkerRole;
 use crate::app::{AppMsg, query};
 use std::rc::Rc;
-use storescope_model::broker::RecoveryOptions;
 use storescope_model::contents::replicas::ReplicaComparison;
 use storescope_model::contents::rows::Explanation;
 use storescope_model::facts;
 use storescope_view::cluster::nodes::NodePlace;
+use storescope_view::navigation::answers::ClusterAnswers;
 use storescope_view::navigation::route::{Route, View};
 use storescope_view::protocol::StoreSummary;
 
@@ -20,14 +20,21 @@ const INTERRUPTED: &str = "interrupted";
 
 impl Loader {
     /// Finds the nodes of the open input. Their comparison is kept if only the chosen one changes.
-    pub(super) fn update_cluster(&mut self, summary: &StoreSummary, options: &RecoveryOptions) {
-        let earlier = self
-            .cluster
-            .take()
-            .filter(|cluster| cluster.applies_to(self.files(), options));
-        self.cluster =
-            earlier.or_else(|| Cluster::of(self.files(), summary, options).map(PtrEqRc::new));
+    pub(super) fn update_cluster(&mut self, loaded: &LoadedStore, answers: &ClusterAnswers) {
+        let (files, options) = (self.files().clone(), &loaded.options);
+        let earlier = (self.cluster.take())
+            .filter(|cluster| cluster.applies_to(&files, options) && cluster.answers == *answers);
+        let find = || Cluster::of(&files, &loaded.summary, options, answers.clone());
+        self.cluster = earlier.or_else(|| find().map(PtrEqRc::new));
         self.request_comparison();
+    }
+
+    /// Compares the nodes again if the answers differ from those of their comparison.
+    pub(super) fn follow_answers(&mut self, answers: &ClusterAnswers) {
+        if let Some(cluster) = self.cluster.as_mut().filter(|it| it.answers != *answers) {
+            *cluster = PtrEqRc::new(cluster.with_answers(answers.clone()));
+            self.request_comparison();
+        }
     }
 
     /// Ends the load of an input without a store, if it has summaries. Returns false otherwise.
@@ -39,7 +46,11 @@ impl Loader {
         let Some(load) = &self.load else {
             return false;
         };
-        let cluster = Cluster::of(self.files(), summary, &load.options);
+        let route = Some(router.route()).filter(|it| it.source.as_ref() == Some(&load.source));
+        let answers = route
+            .map(|it| it.answers.cluster.clone())
+            .unwrap_or_default();
+        let cluster = Cluster::of(self.files(), summary, &load.options, answers);
         let Some(cluster) =
             cluster.filter(|cluster| summary.capsule.is_none() && !cluster.has_store())
         else {
@@ -68,7 +79,18 @@ impl Loader {
         };
         let mut route = route.clone();
         route.asked.store = Some(folder.clone());
+        route.is_node_implied = true;
         Some(route)
+    }
+
+    /// Returns to all nodes on the only view that shows them, unless the user has chosen one.
+    pub fn leave_implied_node(&self, next: &mut Route) {
+        if let Some(cluster) = &self.cluster
+            && next.is_node_implied
+            && next.view == View::Result
+        {
+            *next = cluster.route_to_all(next);
+        }
     }
 
     pub fn choose_node(&mut self, router: &mut Router) {
@@ -108,12 +130,16 @@ impl Loader {
         };
         let (link, sender) = (self.link.clone(), self.queries.sender());
         let options = Box::new(cluster.options.clone());
+        let gone = cluster.answers.gone.clone();
         if cluster.comparison.is_none() {
-            sender.send(query::CompareReplicasQuickly { options }, move |reply| {
-                link.send_message(AppMsg::NodesCompared(cluster.clone(), reply));
-            });
+            sender.send(
+                query::CompareReplicasQuickly { options, gone },
+                move |reply| {
+                    link.send_message(AppMsg::NodesCompared(cluster.clone(), reply));
+                },
+            );
         } else if cluster.is_provisional && !self.queries.is_comparing_nodes() {
-            sender.send(query::CompareReplicas { options }, move |reply| {
+            sender.send(query::CompareReplicas { options, gone }, move |reply| {
                 let reply = reply.map(|comparison| (comparison, false));
                 link.send_message(AppMsg::NodesCompared(cluster.clone(), reply));
             });
@@ -130,7 +156,7 @@ impl Loader {
         if self.cluster.as_ref() == Some(cluster) {
             let mut compared = Cluster::clone(cluster);
             compared.is_provisional = matches!(reply, Ok((_, true)));
-            compared.comparison = Some(reply.map(|(comparison, _)| PtrEqRc(comparison.into())));
+            compared.set_comparison(reply.map(|(comparison, _)| *comparison));
             self.cluster = Some(PtrEqRc::new(compared));
             self.request_comparison();
         }

@@ -242,11 +242,11 @@ impl Loader {
         load: LoadJob,
     ) {
         self.queries.forget_all();
-        self.update_cluster(&loaded.summary, &loaded.options);
         self.current = Some(loaded.clone());
         self.unmodified
             .take_if(|unmodified| !loaded.is_edited_copy_of(unmodified));
         router.show(load.source, load.options, loaded.initial_view());
+        self.update_cluster(&loaded, &router.route().answers.cluster);
         self.screen = Screen::Recovery(loaded);
     }
 

@@ -37,7 +37,7 @@ use storescope_view::common::glossary::Glossary;
 use storescope_view::navigation::route::{Navigation, Route, StoreState};
 use storescope_view::summary::Diagnosed;
 use widgets::icons;
-use yew::{Callback, Component, Context, MouseEvent, Properties};
+use yew::{AttrValue, Callback, Component, Context, MouseEvent, Properties};
 
 /// The properties that every view of an open store receives.
 #[derive(Clone, PartialEq, Properties)]
@@ -79,6 +79,11 @@ pub struct ViewProps {
     /// Copies a text to the clipboard and shows a confirmation.
     #[prop_or_default]
     pub copy: Callback<String>,
+    /// The broker's log that the user has pasted for this store. It may be empty.
+    #[prop_or_default]
+    pub pasted_log: AttrValue,
+    #[prop_or_default]
+    pub paste_log: Callback<AttrValue>,
     /// The place of the open sample in the course, if it is one of the built-in lessons.
     #[prop_or_default]
     pub course: Option<CoursePlace>,
@@ -129,15 +134,14 @@ impl ViewProps {
     /// Returns true if the steps come from this store's own plans. A cluster's steps replace them,
     /// and an edited copy gets none.
     pub fn has_own_steps(&self) -> bool {
-        self.loaded.options.has_no_store_edits()
-            && !self.awaits_comparison()
-            && self.comparison().is_none()
+        !self.loaded.is_simulation() && !self.awaits_comparison() && self.comparison().is_none()
     }
 
-    /// Returns true if this store's own steps repair it.
+    /// Returns true if this store's own steps repair it, given the user's answers.
     pub fn has_repair(&self) -> bool {
+        let lacks_copy = self.route.answers.lacks_copy();
         self.has_own_steps()
-            && self.with_diagnosis(|diagnosed| diagnosed.diagnosis.advises_repair())
+            && self.with_diagnosis(|diagnosed| diagnosed.diagnosis.advises_repair(lacks_copy))
     }
 
     /// Returns true while a repair is advised whose simulation has not arrived.

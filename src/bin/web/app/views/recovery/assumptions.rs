@@ -8,7 +8,8 @@ use storescope_language::{Language, keys, numbers};
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::facts;
 use storescope_model::result::basis::Basis;
-use storescope_view::navigation::route::View;
+use storescope_view::navigation::answers::ClusterAnswers;
+use storescope_view::navigation::route::{Navigation, Route, View};
 use storescope_view::results::startup_time::last_known_write;
 use storescope_view::summary::{Summary, role_label};
 use yew::prelude::*;
@@ -78,6 +79,44 @@ fn render_replicas(view: &ViewProps, basis: &Basis) -> Html {
             value={chosen.map(|copies| copies.to_string()).unwrap_or_default()}
             is_decisive={role.is_decisive} is_fixed={!view.loaded.has_file_contents()} />
     }
+}
+
+/// Renders the user's answers about the nodes, each with the way back to the assumption.
+pub fn render_cluster_answers(
+    route: &Route,
+    language: Language,
+    on_navigate: &Callback<Navigation>,
+) -> Html {
+    const GIVEN: &str = "given";
+    let answers = &route.answers.cluster;
+    let render =
+        |id, [question, assumed]: [&'static str; 2], given, undo: fn(&mut ClusterAnswers)| {
+            let mut route = route.clone();
+            undo(&mut route.answers.cluster);
+            let choose = on_navigate.reform(move |_| Navigation::To(Box::new(route.clone())));
+            let options = vec![
+                (String::new(), language.text(assumed).to_owned()),
+                (GIVEN.to_owned(), given),
+            ];
+            html! {
+                <Choice {id} label={language.text(question)} {options} value={GIVEN} {choose}
+                    is_decisive=true is_fixed=false />
+            }
+        };
+    let gone = (!answers.gone.is_empty()).then(|| {
+        let ids = Vec::from_iter(answers.gone.iter().cloned()).join(", ");
+        let given = language.plain(keys::ASSUMES_GONE, &facts! { ids = ids });
+        let texts = [keys::ASK_NODES_RETURN, keys::ASSUMES_NODES_RETURN];
+        render("gone-switch", texts, given, |it| it.gone.clear())
+    });
+    let hosts = answers.hosts_stayed_up.then(|| {
+        let given = language.text(keys::ASSUMES_HOSTS_UP).to_owned();
+        let texts = [keys::ASK_HOSTS_DOWN, keys::ASSUMES_HOSTS_DOWN];
+        render("hosts-switch", texts, given, |it| {
+            it.hosts_stayed_up = false
+        })
+    });
+    html! { <>{ gone }{ hosts }</> }
 }
 
 /// Renders the startup time if the user has chosen one.

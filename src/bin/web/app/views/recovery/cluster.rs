@@ -6,6 +6,7 @@ use super::super::widgets::svg::{DiagramInteraction, render_diagram};
 use super::super::widgets::width_observer::use_width;
 use super::super::{ViewProps, sentence};
 use super::problems::Problems;
+use super::question::Question;
 use super::{assumptions, steps, verdict};
 use crate::app::cluster::Cluster;
 use crate::app::state::PtrEqRc;
@@ -149,7 +150,8 @@ pub fn ClusterRecovery(props: &ClusterProps) -> Html {
                     <span class="quiet">{ language.text(keys::ASSUMES_LABEL) }</span>
                     { props.version.clone() }
                     { props.startup_time.clone() }
-                    if comparison.absent_nodes.is_empty() && comparison.unnamed_absent_nodes == 0 {
+                    { assumptions::render_cluster_answers(&props.route, language, &props.on_navigate) }
+                    if comparison.absent_nodes.is_empty() && comparison.unnamed_absent_nodes == 0 && props.cluster.answers.gone.is_empty() {
                         <span class="quiet">{ language.text(keys::ASSUMES_NODES) }</span>
                     }
                 </div>
@@ -195,10 +197,16 @@ fn render_steps(summary: &Summary, props: &ClusterProps) -> Html {
         }
     };
     let render = |steps: &[DescribedStep]| steps.iter().map(render_step).collect();
+    let question = Question {
+        route: &props.route,
+        language,
+        on_navigate: &props.on_navigate,
+        can_analyse_again: props.cluster.invocation.is_none(),
+    };
     html! {
         <>
             { props.way_back.clone().or_else(|| steps::render_restart_warning(summary, language)) }
-            { steps::render_question_and_steps(summary, language, render) }
+            { question.render_with_steps(summary, render) }
             { steps::render_conditions(&summary.conditions) }
             { props.write_up.clone() }
         </>

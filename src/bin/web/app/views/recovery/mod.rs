@@ -8,6 +8,7 @@ mod findings;
 mod manual_edits;
 pub mod plans;
 mod problems;
+mod question;
 mod remaining_losses;
 mod script_button;
 mod server_log;
@@ -74,7 +75,7 @@ fn StoreRecovery(view: &ViewProps) -> Html {
             steps::render_steps(view, summary),
         ),
     };
-    let is_edited = !view.loaded.options.has_no_store_edits();
+    let is_edited = view.loaded.is_simulation();
     let on_select = summary.map_or_else(Callback::noop, |it| select_problem(view, it, selected));
     let what_to_do = html! {
         <>

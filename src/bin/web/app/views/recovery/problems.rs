@@ -4,6 +4,7 @@ use crate::app::views::sentence;
 use storescope_language::{Language, keys};
 use storescope_model::facts;
 use storescope_view::Tone;
+use storescope_view::navigation::route::StoreState;
 use storescope_view::summary::{CostLabels, ListedCause};
 use yew::prelude::*;
 
@@ -117,7 +118,7 @@ fn render_costs(props: &ProblemsProps, costs: &CostLabels, is_open: bool) -> Htm
     html! {
         <dl class="costs">
             <div>
-                <dt>{ text(if props.is_past { keys::RESULT_THEN } else { keys::RESULT_NOW }) }</dt>
+                <dt>{ text(StoreState::Started.title_at(props.is_past)) }</dt>
                 <dd class={format!("as-is cost-{}", costs.tone.id())}>{ now }</dd>
             </div>
             if is_known && (costs.tone != Tone::Plain || costs.after_steps != costs.as_it_is) {

@@ -20,21 +20,23 @@ const MAX_LINES: usize = 300;
 #[component]
 pub fn ServerLogComparison(props: &ViewProps) -> Html {
     let language = props.language;
-    let pasted = use_state(|| None::<String>);
-    let log_check = use_log_check((*pasted).clone(), props);
-    let is_from_input = pasted.is_none() && log_check.is_some();
+    let pasted = Some(props.pasted_log.clone()).filter(|text| !text.is_empty());
     let was_pasted = pasted.is_some();
-    let oninput = move |event: InputEvent| {
-        let text = event.target_unchecked_into::<HtmlTextAreaElement>().value();
-        pasted.set(Some(text).filter(|text| !text.is_empty()));
-    };
+    let log_check = use_log_check(pasted, props);
+    let is_from_input = !was_pasted && log_check.is_some();
+    let oninput = props.paste_log.reform(|event: InputEvent| {
+        event
+            .target_unchecked_into::<HtmlTextAreaElement>()
+            .value()
+            .into()
+    });
     let content = html! {
         <>
             if is_from_input { <p class="say">{ language.text(keys::OWN_LOG_DROPPED) }</p> }
             <label>
                 { language.text(keys::OWN_LOG_PASTE) }
                 <textarea id="own-log-pasted" rows="4" spellcheck="false" data-own-keys="true"
-                          {oninput} />
+                          value={props.pasted_log.clone()} {oninput} />
             </label>
             if let Some(check) = log_check.as_deref() { { render_check(check, props) } }
         </>
@@ -48,12 +50,12 @@ pub fn ServerLogComparison(props: &ViewProps) -> Html {
 /// Returns the worker's latest check of a server log. Without pasted text, the worker checks the
 /// log among the input files, if there is one.
 #[hook]
-fn use_log_check(pasted: Option<String>, props: &ViewProps) -> Option<Rc<ServerLogCheck>> {
+fn use_log_check(pasted: Option<AttrValue>, props: &ViewProps) -> Option<Rc<ServerLogCheck>> {
     let log_check = use_state(|| None);
     let queries = props.queries.clone();
     let setter = log_check.setter();
     use_effect_with(pasted, move |pasted| {
-        let pasted = pasted.clone();
+        let pasted = pasted.as_ref().map(ToString::to_string);
         queries.send(query::CheckServerLog { pasted }, move |check| {
             setter.set(check.map(Rc::from))
         });

@@ -1,20 +1,18 @@
 //! What to do: the question, the steps with their commands, and the conditions.
 
 use super::problems::pin_class;
+use super::question::Question;
 use super::remaining_losses::RemainingLossesButton;
 use super::script_button::ScriptButton;
 use crate::app::views::shell::workbench::Dialog;
 use crate::app::views::{ViewProps, sentence};
 use storescope_language::{Language, Sentence, keys};
 use storescope_model::broker::RecoveryOptions;
-use storescope_model::facts;
 use storescope_view::Tone;
 use storescope_view::diagram::svg::text_width;
-use storescope_view::navigation::route::View;
+use storescope_view::navigation::route::{StoreState, View};
 use storescope_view::results::consumer_offsets::serious_incident_labels;
-use storescope_view::summary::{
-    Choice, DescribedStep, ShellCommand, Summary, describe_placeholders,
-};
+use storescope_view::summary::{DescribedStep, ShellCommand, Summary, describe_placeholders};
 use yew::prelude::*;
 
 /// A title of more than three lines is not set in bold.
@@ -27,15 +25,21 @@ pub fn render_steps(view: &ViewProps, summary: Option<&Summary>) -> Html {
     // The conditions then have to be read before the only step.
     let starts_at_once = summary.only_starts();
     let render = |steps: &[DescribedStep]| render_each_step(view, summary, steps);
+    let question = Question {
+        route: &view.route,
+        language: view.language,
+        on_navigate: &view.on_navigate,
+        can_analyse_again: view.loaded.has_file_contents(),
+    };
     html! {
         <>
-            if view.loaded.starts_in_the_past() {
+            if summary.is_past && view.loaded.is_users_live_store() {
                 { render_way_back(view) }
             } else {
                 { render_restart_warning(summary, view.language) }
             }
             if starts_at_once { { render_conditions(&summary.conditions) } }
-            { render_question_and_steps(summary, view.language, render) }
+            { question.render_with_steps(summary, render) }
             if !starts_at_once { { render_conditions(&summary.conditions) } }
             { render_way_to_consumers(view) }
         </>
@@ -45,56 +49,6 @@ pub fn render_steps(view: &ViewProps, summary: Option<&Summary>) -> Html {
 pub fn render_restart_warning(summary: &Summary, language: Language) -> Option<Html> {
     let warning = summary.restart_warning(language)?;
     Some(html! { <p id="keep-stopped">{ sentence::render_sentence(&warning) }</p> })
-}
-
-/// Renders the question with its two buttons, and the steps for the chosen reply.
-pub fn render_question_and_steps(
-    summary: &Summary,
-    language: Language,
-    render: impl Fn(&[DescribedStep]) -> Html,
-) -> Html {
-    let other = summary.choice.as_ref().map(|it| render(&it.other_steps));
-    html! {
-        <Branches choice={summary.choice.clone()} {language} assumed={render(&summary.steps)}
-            other={other.unwrap_or_default()} />
-    }
-}
-
-#[derive(PartialEq, Properties)]
-struct BranchesProps {
-    choice: Option<Choice>,
-    language: Language,
-    /// The items of the steps for the assumed reply, and for the other one.
-    assumed: Html,
-    other: Html,
-}
-
-#[component]
-fn Branches(props: &BranchesProps) -> Html {
-    // A reply names its question, because other options can bring another one.
-    let reply = use_state(|| None::<(Sentence, bool)>);
-    let Some(choice) = &props.choice else {
-        return html! { <ol id="fix">{ props.assumed.clone() }</ol> };
-    };
-    let given = reply.as_ref().filter(|(to, _)| *to == choice.question);
-    let is_yes = given.map_or(choice.assumes_yes, |(_, is_yes)| *is_yes);
-    let word = |yes| (props.language).text(if yes { keys::ASK_YES } else { keys::ASK_NO });
-    let buttons = [("reply-yes", true), ("reply-no", false)].map(|(id, yes)| {
-        let (reply, question) = (reply.setter(), choice.question.clone());
-        let onclick = move |_| reply.set(Some((question.clone(), yes)));
-        html! { <button {id} aria-pressed={(is_yes == yes).to_string()} {onclick}>{ word(yes) }</button> }
-    });
-    let assumption = (props.language).plain(keys::ASK_ASSUMED, &facts! { answer = word(is_yes) });
-    let is_assumed = is_yes == choice.assumes_yes;
-    html! {
-        <>
-            <section id="branches" role="group" aria-labelledby="question">
-                <h3 id="question">{ sentence::render_sentence(&choice.question) }</h3>
-                <div class="row">{ for buttons }<span class="quiet" role="status">{ assumption }</span></div>
-            </section>
-            <ol id="fix">{ if is_assumed { props.assumed.clone() } else { props.other.clone() } }</ol>
-        </>
-    }
 }
 
 pub fn render_way_to_report(view: &ViewProps) -> Html {
@@ -152,14 +106,18 @@ fn render_each_step(view: &ViewProps, summary: &Summary, steps: &[DescribedStep]
             .pins
             .iter()
             .filter(|it| is_selective && numbers.contains(&it.number));
-        // The page itself lists, exports and analyses, but it cannot repair a capsule, or export
-        // after a repair.
-        let commands = step.commands.iter().filter(|command| {
-            command.subcommand.is_none_or(|name| name == "repair")
-                || step.compares_nodes()
-                || command.is_after_repair()
-                    && (runs(step, "export") || !view.loaded.has_file_contents())
-        });
+        // The page lists, analyses and exports all lost messages itself, if it has the files.
+        let commands = step
+            .commands
+            .iter()
+            .filter(|command| match command.subcommand {
+                None | Some("repair") => true,
+                Some("export") => !has_export_button(view, step),
+                Some(_) => {
+                    step.compares_nodes()
+                        || command.is_after_repair() && !view.loaded.has_file_contents()
+                }
+            });
         // Nobody should run a command that was worked out for the past.
         let commands = Vec::from_iter(commands.filter(|_| !view.loaded.starts_in_the_past()));
         let has_placeholder = commands.iter().any(|it| it.subcommand.is_some());
@@ -244,17 +202,37 @@ fn render_plan_button(view: &ViewProps) -> Option<Html> {
     })
 }
 
-/// Renders the button that does the work of `storescope losses` or `storescope export`.
+fn has_export_button(view: &ViewProps, step: &DescribedStep) -> bool {
+    let mut exports = step
+        .commands
+        .iter()
+        .filter(|it| it.subcommand == Some("export"));
+    view.loaded.has_file_contents()
+        && runs(step, "export")
+        && exports.all(ShellCommand::exports_all_lost)
+}
+
+/// Renders the button that does the work of `storescope losses` or `storescope export`. It shows
+/// the state of the store that the command is for.
 fn render_list_button(view: &ViewProps, step: &DescribedStep) -> Option<Html> {
-    if step.commands.iter().any(ShellCommand::is_after_repair) {
-        let can_list = view.loaded.has_file_contents() && runs(step, "losses");
+    let is_after_repair = step.commands.iter().any(ShellCommand::is_after_repair);
+    let route = match (is_after_repair, view.route.state) {
+        (true, _) => view.route.in_state(StoreState::Repaired),
+        (false, StoreState::Repaired) => view.route.in_state(StoreState::Started),
+        (false, _) => view.route.clone(),
+    };
+    let (id, label, onclick) = if runs(step, "losses") && is_after_repair {
+        let can_list = view.loaded.has_file_contents();
         return can_list.then(|| html! { <RemainingLossesButton ..view.clone() /> });
-    }
-    let (id, label, onclick) = if runs(step, "losses") {
-        let onclick = view.navigate_on_click(view.route.in_view(View::Losses));
+    } else if runs(step, "losses") {
+        let onclick = view.navigate_on_click(route.in_view(View::Losses));
         ("to-losses", keys::TO_DO_LIST, onclick)
-    } else if runs(step, "export") && view.loaded.has_file_contents() {
-        let onclick = view.open_dialog.reform(|_| Dialog::ExportLostMessages);
+    } else if has_export_button(view, step) {
+        let view = view.clone();
+        let onclick = Callback::from(move |_| {
+            view.navigate_to(route.clone());
+            view.open_dialog.emit(Dialog::ExportLostMessages);
+        });
         ("to-export", keys::TO_DO_EXPORT, onclick)
     } else {
         return None;

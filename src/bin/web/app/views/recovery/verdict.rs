@@ -18,7 +18,7 @@ pub fn summary_with_recommendation(view: &ViewProps) -> Option<Summary> {
     } = view;
     let is_known =
         background.plans.is_some() || background.is_stopped || !recovery_reached_verdict(loaded);
-    if !is_known || view.awaits_comparison() || !loaded.options.has_no_store_edits() {
+    if !is_known || view.awaits_comparison() || loaded.is_simulation() {
         return None;
     }
     let (outcome, plans) = (&loaded.outcome, view.repair_plans());
@@ -53,6 +53,7 @@ fn remove_remedy(summary: &mut Summary, language: Language) {
 /// Returns the options with which the command line analyses the store as the page has.
 fn invocation(view: &ViewProps) -> Invocation {
     let asked = &view.loaded.options;
+    let of_capsule = (view.loaded.summary.conf.as_ref()).and_then(|conf| conf.replicas);
     let basis = Basis::of(&view.loaded.outcome, view.repair_plans());
     let settings_file = basis.settings.facts.get("name").map(ToString::to_string);
     let chosen_time = asked.at.filter(|_| view.loaded.is_users_live_store());
@@ -62,7 +63,10 @@ fn invocation(view: &ViewProps) -> Invocation {
         ("--at", chosen_time.map(|time| time.to_string())),
         (
             "--replicas",
-            asked.replicas.map(|copies| copies.to_string()),
+            asked
+                .replicas
+                .or(of_capsule)
+                .map(|copies| copies.to_string()),
         ),
     ];
     let options = options
@@ -81,10 +85,10 @@ fn invocation(view: &ViewProps) -> Invocation {
 
 /// Returns the headline while the advice is worked out, and for an edited copy, which gets none.
 fn headline_without_advice(view: &ViewProps) -> Sentence {
-    if view.loaded.options.has_no_store_edits() {
-        Sentence::plain(view.language.text(keys::ADVICE_WORKING))
-    } else {
+    if view.loaded.is_simulation() {
         summary::consequence(&view.loaded.outcome, view.language)
+    } else {
+        Sentence::plain(view.language.text(keys::ADVICE_WORKING))
     }
 }
 
@@ -99,7 +103,7 @@ pub(super) fn render_verdict(view: &ViewProps, summary: Option<&Summary>) -> Htm
         return html! {
             <header class="headline">
                 <h1 id="verdict">{ headline }</h1>
-                if view.loaded.options.has_no_store_edits() { <progress aria-labelledby="verdict" /> }
+                if !view.loaded.is_simulation() { <progress aria-labelledby="verdict" /> }
             </header>
         };
     };

@@ -8,6 +8,7 @@ use storescope_language::{Language, keys};
 use storescope_model::broker::salvage::{ExportSelection, ExportSummary};
 use storescope_model::facts;
 use storescope_view::browse::message_filter;
+use storescope_view::navigation::route::StoreState;
 use storescope_view::results::export;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -59,6 +60,9 @@ pub fn MessageExportForm(view: &ViewProps) -> Html {
     html! {
         <ExportRow name="messages" title_key={keys::EXPORT_MESSAGES}
                    about_key={keys::EXPORT_MESSAGES_HOLDS} {choices} {is_busy} {language}>
+            if view.state() == StoreState::Repaired {
+                <p id="messages-repaired">{ language.text(keys::EXPORT_MESSAGES_REPAIRED) }</p>
+            }
             <label class="row">
                 { language.text(keys::EXPORT_MESSAGES_FILTER) }
                 <input id="export-messages-filter" ref={filter_input} type="text" placeholder="topic:orders" />
@@ -88,10 +92,13 @@ pub fn export_messages(
         only_lost: scope == ExportScope::Lost,
         filter: parsed.filter,
     };
-    view.queries
-        .send(query::ExportMessages { selection }, move |file| {
-            status.set(download_messages(file));
-        });
+    let queries = match view.state() {
+        StoreState::Repaired => view.queries.after_repair(),
+        _ => view.queries.clone(),
+    };
+    queries.send(query::ExportMessages { selection }, move |file| {
+        status.set(download_messages(file));
+    });
 }
 
 pub fn render_status(status: &MessageExportStatus, language: Language) -> Html {

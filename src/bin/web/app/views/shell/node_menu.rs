@@ -82,6 +82,7 @@ pub fn render_node_notice(
             text(keys::CLUSTER_NODE_OPTIONS),
             replica_advice(view.comparison()?, language).headline
         ),
+        _ if view.route.is_node_implied => text(keys::CLUSTER_NODE_SHOWN),
         _ => return None,
     };
     let other_advice = if is_alone {

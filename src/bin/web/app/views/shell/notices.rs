@@ -8,6 +8,7 @@ use storescope_model::broker::RecoveryOptions;
 use storescope_model::facts;
 use storescope_view::navigation::route::{Route, StoreState, View};
 use storescope_view::results::plans;
+use storescope_view::summary::edited_notice_from_findings;
 use yew::prelude::*;
 
 /// Renders the notices. The result is provisional while a worker checks that the files' unused
@@ -142,9 +143,14 @@ fn render_exported_analysis_notice(view: &ViewProps) -> Html {
         keys::CAPSULE_NO_BYTES
     };
     let missing = (!capsule.is_whole).then(|| language.text(missing));
+    let edited = edited_notice_from_findings(&view.loaded.summary.findings, language)
+        .filter(|_| view.loaded.options.has_no_store_edits());
     html! {
-        <div class="notice" id="capsule" role="note">
-            <p>{ language.plain(keys::CAPSULE_OF, &capsule.facts) }{ " " }{ missing }</p>
+        <div class={classes!("notice", edited.is_some().then_some("edited"))} id="capsule" role="note">
+            <p>
+                if let Some(edited) = &edited { { sentence::render_sentence(edited) }{ " " } }
+                { language.plain(keys::CAPSULE_OF, &capsule.facts) }{ " " }{ missing }
+            </p>
         </div>
     }
 }

@@ -345,7 +345,7 @@ fn schedule_background_jobs(ctx: &Context<OpenStoreScreen>) -> Option<Timeout> {
         return None;
     }
     let link = ctx.link().clone();
-    let is_unmodified = loaded.options.has_no_store_edits();
+    let is_unmodified = !loaded.is_simulation();
     let has_files = loaded.has_file_contents();
     let is_large = loaded.outcome.ledger.total.bytes > LARGE_LOG_BYTES;
     let is_small = BackgroundSimulationQueue::should_auto_compare_releases(loaded);

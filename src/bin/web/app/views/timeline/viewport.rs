@@ -9,6 +9,7 @@ use storescope_view::diagram::pin::Pin;
 use storescope_view::diagram::tracks::axis;
 use storescope_view::diagram::{DiagramClickAction, DiagramInput};
 use storescope_view::layout::selection::{log_offset_of, step_location};
+use storescope_view::navigation::route::StoreState;
 use storescope_view::navigation::route::{Navigation, Route, View};
 use storescope_view::report::Figure;
 
@@ -176,15 +177,17 @@ pub fn shown_figure(props: &ViewProps) -> Figure {
 }
 
 impl Viewport {
-    /// Returns this view of the unrepaired store, which has no step of the repaired one.
+    /// Returns this view for a report, which draws only the end of the repaired startup.
     pub fn figure(&self, props: &ViewProps) -> Figure {
         let store = props.unrepaired.as_ref().unwrap_or(&props.loaded);
         let mut partitions = store.outcome.partitions.iter();
-        let is_own = |step: &u32| props.unrepaired.is_none() && *step < store.step_count();
+        let is_repaired = props.state() == StoreState::Repaired;
+        let is_own = |step: &u32| !is_repaired && *step < store.step_count();
         Figure {
             partition: partitions.position(|fate| fate.name == self.log),
             window: self.window,
             step: props.requested_step().filter(is_own),
+            is_repaired,
             caption: String::new(),
         }
     }

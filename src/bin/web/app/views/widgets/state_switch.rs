@@ -20,10 +20,7 @@ pub fn StateSwitch(props: &StateSwitchProps) -> Html {
     let button = |state: StoreState| {
         let route = props.route.in_state(state);
         let onclick = (props.on_navigate).reform(move |_| Navigation::To(Box::new(route.clone())));
-        let title = match state {
-            StoreState::Started if props.is_past => keys::RESULT_THEN,
-            _ => state.title(),
-        };
+        let title = state.title_at(props.is_past);
         html! {
             <button id={format!("state-{}", state.id())} aria-pressed={(state == props.state).to_string()} {onclick}>
                 { props.language.text(title) }

@@ -6,12 +6,18 @@
 use crate::app::views::ViewProps;
 use storescope_view::browse::loss_filter::{AFTER_STEPS, LOST, toggle_terms};
 use storescope_view::browse::message_filter::{format_term, split_terms};
-use storescope_view::navigation::route::{Navigation, View};
+use storescope_view::navigation::route::{Navigation, StoreState, View};
 
-/// Returns the filter that the route gives, without `after:steps` if the store has no own steps.
+/// Returns the filter that the route gives. The lost messages of the repaired store have
+/// `after:steps`, and those of a store without own steps do not.
 pub fn text(props: &ViewProps) -> String {
     let mut text = props.route.filter(props.route.view).to_owned();
-    if !props.has_own_steps() && has_term(&text, AFTER_STEPS) {
+    let is_repaired = props.route.view == View::Losses && props.state() == StoreState::Repaired;
+    let is_wrong = match has_term(&text, AFTER_STEPS) {
+        true => !props.has_own_steps(),
+        false => is_repaired,
+    };
+    if is_wrong {
         text = toggle_terms(&text, &[AFTER_STEPS.to_owned()]);
     }
     if props.route.view == View::Losses && !has_term(&text, LOST) {
@@ -29,7 +35,15 @@ pub fn apply(props: &ViewProps, text: String) {
     } else {
         View::Messages
     };
-    if view == props.route.view {
+    let leaves_repaired =
+        view == props.route.view && is_after_steps(props) && !has_term(&text, AFTER_STEPS);
+    if leaves_repaired && props.state() == StoreState::Repaired {
+        let route = props
+            .route
+            .in_state(StoreState::Started)
+            .in_filtered(view, text);
+        props.navigate_to(route.navigate(Navigation::Choose(None)));
+    } else if view == props.route.view {
         if is_lost && text != self::text(props) {
             // The selected message may not be lost under the new filter.
             props.on_navigate.emit(Navigation::Choose(None));

@@ -519,8 +519,7 @@ fn of_list<Q>(query: Q, view: &ViewProps) -> query::AfterRepair<Q> {
 /// Renders the switch between "as it is" and "after the steps", if the steps repair this store
 /// alone.
 fn render_steps_switch(view: &ViewProps) -> Html {
-    let has_repair =
-        applied_plan(view).is_some_and(|plan| !plan.is_unrepaired() && !plan.is_optional);
+    let has_repair = view.has_repair();
     let is_after = filter::is_after_steps(view);
     let side = |id: &'static str, key, is_on: bool| {
         let props = view.clone();
