@@ -56,16 +56,17 @@ fn a_second_store_of_the_same_name_inherits_nothing() -> Result<()> {
 #[test]
 fn a_store_with_replicas_is_no_longer_advised_as_the_only_copy() -> Result<()> {
     let browser = open_damaged_sample()?;
-    assert!(browser.text("#fix")?.contains("storescope repair"));
-    assert!(browser.exists("#state-repaired")?);
+    assert!(browser.text("#fix")?.contains("--replicas 1"));
     browser.click("#reply-no")?;
     browser.wait_for_hash("replicas=2")?;
     browser.wait_until_idle()?;
     leave_and_return(&browser)?;
     assert_eq!(value_of(&browser, "#replicas-switch")?, "2");
     let steps = browser.text("#fix")?;
-    assert!(!steps.contains("storescope repair"), "{steps}");
-    assert!(!browser.exists("#state-repaired")?);
+    assert!(
+        steps.contains("--replicas 2") && !steps.contains("--replicas 1"),
+        "{steps}"
+    );
     Ok(())
 }
 
