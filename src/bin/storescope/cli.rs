@@ -106,8 +106,11 @@ fn dispatch(command: Command, language: Language) -> Result<ExitCode, String> {
 
 /// Only the parser has [`READER`], because the completions would offer even a hidden option.
 fn parser() -> clap::Command {
-    let reader = Arg::new(READER).long(READER).hide(true);
-    let add_reader = |command: clap::Command| command.arg(reader.clone().num_args(0));
+    let reader = Arg::new(READER)
+        .long(READER)
+        .action(ArgAction::SetTrue)
+        .hide(true);
+    let add_reader = |command: clap::Command| command.arg(reader.clone());
     help::with_overview(Cli::command())
         .mut_subcommands(values::allow_hyphen_values)
         .mut_subcommand("open", add_reader)

@@ -95,7 +95,7 @@ impl OpenedStore {
         }
     }
 
-    /// Returns false for a capsule that leaves out bytes of the store, or of the store before its edits.
+    /// Returns false for a capsule that lacks bytes of the store, as it was before any edit.
     pub fn has_all_bytes(&self) -> bool {
         self.capsule
             .as_ref()

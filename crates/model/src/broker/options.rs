@@ -144,7 +144,8 @@ impl RecoveryOptions {
     }
 
     /// Returns these options, with the unset ones filled in from `conf`: settings, topic settings,
-    /// release, startup time and what a capsule's author has stated. Topic settings are taken only if these options have none.
+    /// release, startup time and what a capsule's author has stated. Topic settings are taken only
+    /// if these options have none.
     ///
     /// A broker reads only one settings file. If one was applied before, the settings that `conf`
     /// took from its file are therefore ignored.
