@@ -39,9 +39,16 @@ pub fn past_startup(at_ms: i64, now_ms: i64) -> Option<Finding> {
 
 /// Returns the notice for a result that was saved with a [`past_startup`].
 pub fn past_notice(outcome: &Outcome, language: Language) -> Option<Sentence> {
+    Some(language.finding(saved_past_startup(outcome)?))
+}
+
+pub(super) fn saved_past_time(outcome: &Outcome) -> Option<i64> {
+    saved_past_startup(outcome)?.facts.get("time")?.as_number()
+}
+
+fn saved_past_startup(outcome: &Outcome) -> Option<&Finding> {
     let mut findings = outcome.findings.iter();
-    let finding = findings.find(|finding| finding.id == ids::PAST_STARTUP)?;
-    Some(language.finding(finding))
+    findings.find(|finding| finding.id == ids::PAST_STARTUP)
 }
 
 impl Summary {

@@ -1,6 +1,7 @@
 //! Turns the summary of a startup in the past into a statement, because its advice does not hold
 //! today.
 
+use super::hypothetical::saved_past_time;
 use super::{Summary, amount};
 use crate::Tone;
 use crate::common::broker_terms::broker_specific_text_key;
@@ -21,11 +22,8 @@ impl Summary {
         language: Language,
     ) -> Self {
         self.is_past = true;
-        let Some(time) = outcome
-            .options
-            .at
-            .filter(|_| outcome.end.kind != EndKind::Unreadable)
-        else {
+        let time = outcome.options.at.or_else(|| saved_past_time(outcome));
+        let Some(time) = time.filter(|_| outcome.end.kind != EndKind::Unreadable) else {
             return self;
         };
         let key = match outcome.end.kind {

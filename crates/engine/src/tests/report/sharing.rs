@@ -108,7 +108,8 @@ fn a_capsule_keeps_the_authors_number_of_replicas() {
         assert!(commands(&assumed).contains("--replicas 1 --in-place"));
 
         let reader = Author::new(DAMAGED, |asked| asked.replicas = Some(2)).share(with_names);
-        assert_eq!(reader.options().replicas, Some(2));
+        // A redacted capsule is not analysed again, so its results stand for the options.
+        assert_eq!(reader.options().replicas, with_names.then_some(2));
         assert!(!commands(&reader).contains("--replicas 1 --in-place"));
     }
 }
