@@ -82,7 +82,7 @@ impl Diagram {
         self.height += LINE;
     }
 
-    /// Puts two diagrams of one width one above the other, each below its heading.
+    /// Puts diagrams of one width one above the other, each below its heading.
     pub(crate) fn stacked<const N: usize>(parts: [(&str, Self); N]) -> Self {
         const HEADING: f64 = 30.0;
         let first = parts.first().map(|(_, first)| first);

@@ -6,7 +6,7 @@ use crate::diagram::pin::{Pin, Pins};
 use crate::diagram::tracks::{TrackOptions, Tracks};
 use crate::diagram::{Diagram, DiagramInput};
 use crate::layout::timeline::TimelineLayout;
-use crate::summary::past_notice;
+use crate::summary::is_saved_past;
 use storescope_model::contents::repaired::RepairedStartup;
 
 /// A way to draw the tracks.
@@ -35,7 +35,7 @@ pub(super) fn draw_outcomes(
         (StoreState::Started, unrepaired.diagram),
         (StoreState::Repaired, repaired.diagram),
     ];
-    let is_past = past_notice(input.outcome, language).is_some();
+    let is_past = is_saved_past(input.outcome);
     let parts = states.map(|(state, diagram)| (language.text(state.title_at(is_past)), diagram));
     Diagram::stacked(parts).with_legend(language)
 }

@@ -37,6 +37,11 @@ pub fn past_startup(at_ms: i64, now_ms: i64) -> Option<Finding> {
         .then(|| Finding::new(ids::PAST_STARTUP, Severity::Info, None, facts))
 }
 
+/// Returns true for a result that was saved with a [`past_startup`].
+pub fn is_saved_past(outcome: &Outcome) -> bool {
+    saved_past_startup(outcome).is_some()
+}
+
 /// Returns the notice for a result that was saved with a [`past_startup`].
 pub fn past_notice(outcome: &Outcome, language: Language) -> Option<Sentence> {
     Some(language.finding(saved_past_startup(outcome)?))
@@ -62,7 +67,7 @@ impl Summary {
     ) -> Self {
         if is_edited(outcome) {
             self.steps.clear();
-        } else if past_notice(outcome, language).is_some() {
+        } else if is_saved_past(outcome) {
             self = self.in_the_past(outcome, Some(plans), language);
         } else {
             return self;

@@ -39,7 +39,7 @@ pub use consequence::consequence;
 pub(crate) use consequence::startup_result;
 pub use cost_labels::CostLabels;
 pub use hypothetical::{
-    edited_notice, edited_notice_from_findings, is_edited, past_notice, past_startup,
+    edited_notice, edited_notice_from_findings, is_edited, is_saved_past, past_notice, past_startup,
 };
 pub use incident::Incident;
 pub use invocation::{Invocation, ShellCommand};

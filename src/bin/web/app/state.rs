@@ -236,7 +236,7 @@ impl LoadedStore {
     pub fn starts_in_the_past(&self) -> bool {
         let is_past = |at| summary::past_startup(at, js_sys::Date::now() as i64).is_some();
         match self.summary.capsule {
-            Some(_) => summary::past_notice(&self.outcome, Language::English).is_some(),
+            Some(_) => summary::is_saved_past(&self.outcome),
             None => self.is_users_live_store() && self.options.at.is_some_and(is_past),
         }
     }

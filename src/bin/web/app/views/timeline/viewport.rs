@@ -9,8 +9,7 @@ use storescope_view::diagram::pin::Pin;
 use storescope_view::diagram::tracks::axis;
 use storescope_view::diagram::{DiagramClickAction, DiagramInput};
 use storescope_view::layout::selection::{log_offset_of, step_location};
-use storescope_view::navigation::route::StoreState;
-use storescope_view::navigation::route::{Navigation, Route, View};
+use storescope_view::navigation::route::{Navigation, Route, StoreState, View};
 use storescope_view::report::Figure;
 
 /// A log is named by its partition's folder, and a commit log by the empty string.
