@@ -87,6 +87,18 @@ fn files_are_searched_for_damage_only_if_all_of_them_were_given() {
     assert!(!text.contains("storescope check"), "{text}");
 }
 
+/// The real broker serves this store without a fault.
+#[test]
+fn absent_batch_queues_are_asked_for_instead_of_blaming_the_offsets() {
+    let store = operation("rocketmq-batch-healthy", "");
+    std::fs::remove_dir_all(store.store.join("batchconsumequeue")).unwrap();
+    let answer = json(&store, "recover");
+    let findings = answer["findings"].as_array().unwrap();
+    let has = |id: &str| findings.iter().any(|finding| finding["id"] == id);
+    assert!(has("batch-queues-absent") && !has("hazard-misplaced") && !has("hazard-offset-again"));
+    assert_order(&store, &["together with its batchconsumequeue/"]);
+}
+
 #[test]
 fn absent_partitions_come_before_retention_in_the_headline() {
     let store = incident("kafka-replica-1-intact").with("--at 2027-01-04T12:00Z");

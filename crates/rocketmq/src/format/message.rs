@@ -103,6 +103,8 @@ const STORE_HOST_V6: i32 = 1 << 5;
 const V6_HOSTS: i32 = BORN_HOST_V6 | STORE_HOST_V6;
 const COMPRESSED: i32 = 1;
 const TRANSACTION: i32 = 3 << 2;
+/// `NEED_UNWRAP_FLAG` and `INNER_BATCH_FLAG`.
+const INNER_BATCH: i32 = 3 << 6;
 
 /// The transaction state of a message (`MessageSysFlag.getTransactionValue`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -134,6 +136,12 @@ pub fn transaction(sys_flag: i32) -> Transaction {
         2 => Transaction::Commit,
         _ => Transaction::Rollback,
     }
+}
+
+/// Returns true for a record that holds a whole batch. The broker stores one only for a topic with
+/// batch queues (`SendMessageProcessor#sendBatchMessage`).
+pub(crate) fn is_inner_batch(sys_flag: i32) -> bool {
+    sys_flag & INNER_BATCH == INNER_BATCH
 }
 
 /// Returns true if `sysFlag` marks the body as compressed.

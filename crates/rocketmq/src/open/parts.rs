@@ -105,6 +105,12 @@ pub(crate) fn has_batch_queues(store: &Store, topic: &str) -> bool {
     store.is_dir(&StorePath::new("batchconsumequeue").join(topic))
 }
 
+/// Returns true if a message belongs to a batch queue, whether or not the input has that. A broker
+/// that has lost the topic's configuration puts even such a message into an ordinary queue.
+pub(crate) fn is_for_batch_queue(store: &Store, topic: &str, sys_flag: i32) -> bool {
+    message::is_inner_batch(sys_flag) && lacks_queue(store, topic)
+}
+
 /// Returns true for a hazard that names a queue that [is unknown](is_queue_unknown).
 pub(crate) fn is_about_unknown_queue(store: &Store, finding: &Finding) -> bool {
     let is_unknown =
@@ -112,7 +118,7 @@ pub(crate) fn is_about_unknown_queue(store: &Store, finding: &Finding) -> bool {
     store.has_loose_queues && finding.hazard.is_some() && finding.scopes.iter().any(is_unknown)
 }
 
-/// Returns true if the store has no directory for the queue `TOPIC/ID`.
+/// Returns true if the store has no directory for the queue `TOPIC/ID`, or for a topic.
 pub(crate) fn lacks_queue(store: &Store, label: &str) -> bool {
     !store.is_dir(&layout::consume_queue_dir().join(label))
 }

@@ -9,7 +9,13 @@ use storescope_model::contents::replicas::SUMMARY_ENDING;
 use storescope_model::server_log::PASTED_FILE;
 
 /// The folders of a store that users drop one at a time.
-const PART_FOLDERS: [&str; 4] = ["commitlog", "consumequeue", "index", "config"];
+const PART_FOLDERS: [&str; 5] = [
+    "commitlog",
+    "consumequeue",
+    "batchconsumequeue",
+    "index",
+    "config",
+];
 const ARCHIVE_ENDINGS: [&str; 6] = [".zip", ".tar", ".gz", ".tgz", ".xz", ".zst"];
 /// The files that are given beside a store.
 const COMPANION_ENDINGS: [&str; 3] = [".conf", ".properties", SUMMARY_ENDING];

@@ -51,7 +51,13 @@ pub(crate) fn find_hazards(
     };
     collector.report_dispatch_hang(end);
     collector.report_new_messages_held_back(end);
-    for (reason, affected) in unqueued::find_unqueued(broker, end)?.into_findings() {
+    let unqueued = unqueued::find_unqueued(broker, end)?;
+    if let Some(topic) = unqueued.batch_topics.first() {
+        let facts = facts! { topic = Fact::topic(topic.clone()) };
+        let finding = Finding::new(ids::BATCH_QUEUES_ABSENT, Severity::Warning, None, facts);
+        collector.findings.push(finding.limiting());
+    }
+    for (reason, affected) in unqueued.into_findings() {
         collector.report_unqueued(reason, affected);
     }
     collector.report_leading_blank_entries()?;

@@ -11,6 +11,7 @@ use crate::format::dledger;
 use crate::format::layout::QueueKey;
 use crate::former_messages::FormerMessages;
 use crate::ids;
+use crate::open::parts::is_for_batch_queue;
 use crate::outlived_queues::OutlivedQueues;
 use crate::release::{NormalDispatch, ReputStart, SupportedRelease};
 use crate::rules;
@@ -141,6 +142,8 @@ pub struct UnqueuedMessages {
 pub struct UnqueuedByReason {
     groups: BTreeMap<UnqueuedReason, UnqueuedMessages>,
     last_by_queue: BTreeMap<String, LastUnqueuedMessage>,
+    /// The topics whose batch queues the input lacks. Their messages are in no group.
+    pub batch_topics: BTreeSet<String>,
 }
 
 impl UnqueuedByReason {
@@ -241,13 +244,15 @@ pub fn find_unqueued(
         return Ok(unqueued);
     }
 
-    // The messages before a queue begins again are those of a deleted topic. That shows only after
-    // they were counted, so the count is then repeated without them.
-    let mut restarts = BTreeMap::new();
-    unqueued = collect_unqueued(broker, end, &mut queues, &mut restarts)?;
-    if !restarts.is_empty() {
-        unqueued = collect_unqueued(broker, end, &mut queues, &mut restarts)?;
+    // The messages before a queue begins again are those of a deleted topic, and only some messages
+    // show that their topic has batch queues. Both show only after others were counted, so the
+    // count is then repeated without them.
+    let (mut restarts, mut batch_topics) = (BTreeMap::new(), BTreeSet::new());
+    unqueued = collect_unqueued(broker, end, &mut queues, &mut restarts, &mut batch_topics)?;
+    if !restarts.is_empty() || !batch_topics.is_empty() {
+        unqueued = collect_unqueued(broker, end, &mut queues, &mut restarts, &mut batch_topics)?;
     }
+    unqueued.batch_topics = batch_topics;
     // Only a broker that has started assigns queue offsets to new messages.
     if end.kind == EndKind::Started {
         unqueued.add_reused_offsets(broker);
@@ -256,17 +261,26 @@ pub fn find_unqueued(
 }
 
 /// Compares each scanned message with its queue. `restarts` has the log offset at which a queue
-/// begins again after unqueued messages. Those are skipped, and further restarts are added.
+/// begins again after unqueued messages. Those are skipped, and further restarts are added. The
+/// same holds for the `batch_topics`.
 fn collect_unqueued(
     broker: &StartupContext<'_>,
     end: &StartupEnd,
     queues: &mut RecoveredQueueReader<'_, '_>,
     restarts: &mut BTreeMap<String, i64>,
+    batch_topics: &mut BTreeSet<String>,
 ) -> Result<UnqueuedByReason, ReadError> {
     let mut unqueued = UnqueuedByReason::default();
     let mut former = FormerMessages::new(broker.store, broker.settings.release)?;
     let mut outlived = OutlivedQueues::new(broker.store, broker.settings, &former.history);
     for_each_scanned_message(broker, |message| {
+        if batch_topics.contains(message.topic) {
+            return Ok(());
+        }
+        if is_for_batch_queue(broker.store, message.topic, message.request.sys_flag) {
+            batch_topics.insert(message.topic.to_owned());
+            return Ok(());
+        }
         let reason = match queues.match_entry(&message)? {
             EntryMatch::AtQueueOffset => {
                 if message.request.queue_offset == 0

@@ -40,7 +40,7 @@ use crate::format::consume_queue::Unit;
 use crate::format::layout::{FileRole, Layout, QueueKey};
 use crate::format::{message, topics};
 use crate::former_messages::{FormerMessages, QueueEvidence};
-use crate::open::parts::is_queue_unknown;
+use crate::open::parts::{is_for_batch_queue, is_queue_unknown};
 use crate::options::Settings;
 use crate::outlived_queues::OutlivedQueues;
 use crate::records::{self, Record, RecordDetail, ScanItem};
@@ -601,6 +601,7 @@ impl<'s> LossFinder<'_, 's> {
         // serve all of its messages.
         let is_reachable = self.special_queues.is_unsimulated(&queue.key.topic)
             || entry_number.is_some()
+            || is_for_batch_queue(self.original, &queue.key.topic, record.stored.sys_flag)
             || is_queue_unknown(self.original, &queue.key.topic, queue.key.id);
         let is_undelivered = self
             .undelivered

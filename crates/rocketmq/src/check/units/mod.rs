@@ -271,6 +271,7 @@ impl<'s> QueueChecker<'s> {
     ) {
         if !transaction_state_allows_queueing(message.request.sys_flag)
             || self.special_queues.contains(message.topic)
+            || message::is_inner_batch(message.request.sys_flag)
         {
             return;
         }
