@@ -14,7 +14,8 @@ use storescope_model::finding::FindingRole;
 use storescope_model::server_log::explain::{
     ExplainedLine, LogExplainer, LogExplanation, LoggedStartup,
 };
-use storescope_model::{Fact, Finding, Severity, ids};
+use storescope_model::server_log::{ServerLogCheck, compare_server_log};
+use storescope_model::{Fact, Finding, Outcome, Severity, ids};
 
 /// The number of bytes to read from the end of the log. A broker with thousands of partitions logs
 /// several MiB while it exits.
@@ -66,6 +67,19 @@ pub(super) fn last_startup_finding(
         LoggedStartup::Failed => Some(failure()),
         LoggedStartup::NotShown | LoggedStartup::Interrupted | LoggedStartup::Unfinished => None,
     }
+}
+
+/// Compares the lines and the end of the last startup in `log` with the simulated startup.
+pub(crate) fn check_last_startup(
+    broker: &dyn BrokerModel,
+    outcome: &Outcome,
+    log: &str,
+) -> ServerLogCheck {
+    let mut check = compare_server_log(outcome, broker.past_data_loss_log_lines(), log);
+    if let Some(explanation) = explain_tail(broker, log) {
+        check.compare_ending(outcome, &explanation);
+    }
+    check
 }
 
 fn explain_tail(broker: &dyn BrokerModel, log: &str) -> Option<LogExplanation> {

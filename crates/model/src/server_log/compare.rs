@@ -1,12 +1,14 @@
 //! Compares a real server log with the simulated startup. Each line of the last startup is matched
-//! to its step and checked against the simulation. Lines from any time that report an earlier
-//! truncation or deletion are collected too.
+//! to its step and checked against the simulation, and so is the way in which it ends. Lines from
+//! any time that report an earlier truncation or deletion are collected too.
 
+use super::explain::{LogExplanation, LoggedStartup};
 use super::layout::{self, ParsedLine};
 use super::template::{self, LineMatchTolerance};
 use crate::Outcome;
 use crate::replay::fact::{Fact, Facts};
 use crate::replay::trace::LogLine;
+use crate::result::outcome::EndKind;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -26,11 +28,23 @@ pub enum LineMatch {
     Other { step: u32, expected: String },
     /// The simulation prints lines of this kind, but none for this file or partition.
     Alone,
+    /// The simulation prints this line at this step, and the real log lacks it.
+    Absent { step: u32 },
     /// The line reports an earlier event in the history of the store.
     Before { id: String, facts: Facts },
 }
 
-/// A line of the real log, with the result of matching it.
+/// How the real startup ended, if the simulated one ends differently.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum OtherEnding {
+    /// It failed, with this line if the log shows the cause.
+    Failed(Option<String>),
+    /// It completed, and this fatal error ended the broker afterwards.
+    FatalError(String),
+    Completed,
+}
+
+/// A line of the real log or a predicted one, with the result of matching it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MatchedLine {
     pub line: String,
@@ -38,13 +52,15 @@ pub struct MatchedLine {
 }
 
 /// The comparison of a real server log with the simulated startup. It counts the lines that match,
-/// that differ and that report earlier events. It also lists a limited number of the lines,
-/// differences first.
+/// that differ, that are absent and that report earlier events. It also lists a limited number of
+/// the lines, differences first.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ServerLogCheck {
     pub same: u64,
     pub others: u64,
+    pub absent: u64,
     pub before: u64,
+    pub ending: Option<OtherEnding>,
     pub lines: Vec<MatchedLine>,
 }
 
@@ -52,10 +68,41 @@ pub struct ServerLogCheck {
 const MAX_LINES_PER_KIND: u64 = 300;
 
 impl ServerLogCheck {
+    /// Returns the number of differences of any kind.
+    pub fn differences(&self) -> u64 {
+        let lines = self.others.saturating_add(self.absent);
+        lines.saturating_add(self.ending.is_some().into())
+    }
+
+    /// Compares the end of the last startup in an explained log with that of `outcome`. A log of
+    /// several nodes does not show which one the store belongs to.
+    pub fn compare_ending(&mut self, outcome: &Outcome, log: &LogExplanation) {
+        let [node] = log.nodes.as_slice() else {
+            return;
+        };
+        let end = &outcome.end;
+        let starts = end.kind == EndKind::Started && outcome.version_conflict().is_none();
+        let is_unknown = end.kind == EndKind::Unreadable || end.runs_without_directory();
+        self.ending = match node.last_startup {
+            LoggedStartup::Failed if starts => {
+                let cause = node.cause.and_then(|index| log.events.get(index));
+                Some(OtherEnding::Failed(cause.map(|cause| {
+                    cause.exception.as_ref().unwrap_or(&cause.quote).clone()
+                })))
+            }
+            LoggedStartup::Completed if starts => {
+                node.fatal_line.clone().map(OtherEnding::FatalError)
+            }
+            LoggedStartup::Completed if !is_unknown => Some(OtherEnding::Completed),
+            _ => None,
+        };
+    }
+
     fn record_line(&mut self, line: &str, says: LineMatch) {
         let count = match says {
             LineMatch::Same { .. } => &mut self.same,
             LineMatch::Other { .. } | LineMatch::Alone => &mut self.others,
+            LineMatch::Absent { .. } => &mut self.absent,
             LineMatch::Before { .. } => &mut self.before,
         };
         *count = count.saturating_add(1);
@@ -76,9 +123,24 @@ impl ServerLogCheck {
         }
     }
 
+    /// Records each predicted line that the log lacks, although it has a later one of the same log
+    /// file. The lines after the last match may only have been left out of the excerpt.
+    fn record_absent_lines(&mut self, mut expected: Vec<ExpectedLine<'_>>) {
+        expected.sort_by_key(|expected| expected.position);
+        let matched = expected.iter().filter(|expected| expected.is_matched);
+        let last_matches: BTreeMap<_, _> = matched
+            .map(|expected| (&expected.line.file, expected.position))
+            .collect();
+        for line in expected.iter().filter(|expected| !expected.is_matched) {
+            if last_matches.get(&line.line.file) > Some(&line.position) {
+                self.record_line(&line.line.text, LineMatch::Absent { step: line.step });
+            }
+        }
+    }
+
     fn sort_differences_first(&mut self) {
         self.lines.sort_by_key(|line| match line.says {
-            LineMatch::Other { .. } | LineMatch::Alone => 0,
+            LineMatch::Other { .. } | LineMatch::Alone | LineMatch::Absent { .. } => 0,
             LineMatch::Before { .. } => 1,
             LineMatch::Same { .. } => 2,
         });
@@ -87,6 +149,8 @@ impl ServerLogCheck {
 
 /// A line that the simulated startup prints.
 struct ExpectedLine<'o> {
+    /// The number of lines that the startup prints before this one.
+    position: usize,
     step: u32,
     line: &'o LogLine,
     is_matched: bool,
@@ -144,6 +208,7 @@ pub fn compare_server_log(
     for (line, parsed) in pending_unexpected {
         check.record_if_past_event(line, parsed, patterns);
     }
+    check.record_absent_lines(expected.into_values().flatten().collect());
     check.sort_differences_first();
     check
 }
@@ -151,16 +216,17 @@ pub fn compare_server_log(
 /// Groups the lines that `outcome` predicts by their [`template::template_key`].
 fn expected_lines_by_template(outcome: &Outcome) -> BTreeMap<String, Vec<ExpectedLine<'_>>> {
     let mut by_template = BTreeMap::<_, Vec<_>>::new();
-    for step in &outcome.trace.steps {
-        for line in &step.log {
-            let key = template::template_key(&line.text);
-            by_template.entry(key).or_default().push(ExpectedLine {
-                step: step.number,
-                line,
-                is_matched: false,
-                repeats_left: line.more,
-            });
-        }
+    let steps = outcome.trace.steps.iter();
+    let lines = steps.flat_map(|step| step.log.iter().map(|line| (step.number, line)));
+    for (position, (step, line)) in lines.enumerate() {
+        let key = template::template_key(&line.text);
+        by_template.entry(key).or_default().push(ExpectedLine {
+            position,
+            step,
+            line,
+            is_matched: false,
+            repeats_left: line.more,
+        });
     }
     by_template
 }

@@ -33,7 +33,7 @@ mod template;
 
 pub use catalog::LogCatalog;
 pub use compare::{
-    LineMatch, MatchedLine, PastEventLogPattern, ServerLogCheck, compare_server_log,
+    LineMatch, MatchedLine, OtherEnding, PastEventLogPattern, ServerLogCheck, compare_server_log,
 };
 
 pub use interrupted::RecoveryLogMarkers;

@@ -2,4 +2,5 @@
 
 pub mod bad_input;
 mod forms;
+mod logged_startup;
 mod loose_files;

@@ -9,7 +9,7 @@ use crate::app::views::{ViewProps, sentence};
 use std::rc::Rc;
 use storescope_language::{Language, keys};
 use storescope_model::facts;
-use storescope_model::server_log::{LineMatch, MatchedLine, ServerLogCheck};
+use storescope_model::server_log::{LineMatch, MatchedLine, OtherEnding, ServerLogCheck};
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
@@ -42,7 +42,9 @@ pub fn ServerLogComparison(props: &ViewProps) -> Html {
         </>
     };
     // A log in the input is unfolded if it contradicts the simulation.
-    let differs = log_check.as_ref().is_some_and(|check| check.others > 0);
+    let differs = log_check
+        .as_ref()
+        .is_some_and(|check| check.differences() > 0);
     let title = language.text(keys::PROBLEMS_COMPARE_LOG);
     render_folded("own-log", title, differs || was_pasted, content)
 }
@@ -65,7 +67,7 @@ fn use_log_check(pasted: Option<AttrValue>, props: &ViewProps) -> Option<Rc<Serv
 
 /// Renders how many log lines match the simulation, and the first lines.
 fn render_check(check: &ServerLogCheck, props: &ViewProps) -> Html {
-    let counts = facts! { same = check.same, others = check.others, before = check.before };
+    let counts = facts! { same = check.same, others = check.differences(), before = check.before };
     let lines = check
         .lines
         .iter()
@@ -75,11 +77,29 @@ fn render_check(check: &ServerLogCheck, props: &ViewProps) -> Html {
         <>
             <p class="say" id="own-log-held" data-same={check.same.to_string()}
                data-others={check.others.to_string()} data-before={check.before.to_string()}
-               role="status">
+               data-differences={check.differences().to_string()} role="status">
                 { props.language.plain(keys::OWN_LOG_HELD, &counts) }
             </p>
-            <ol class="log">{ for lines }</ol>
+            <ol class="log">
+                { check.ending.as_ref().map(|ending| render_ending(ending, props.language)) }
+                { for lines }
+            </ol>
         </>
+    }
+}
+
+/// Says how the real startup ended instead, after the line that shows it.
+fn render_ending(ending: &OtherEnding, language: Language) -> Html {
+    let (key, line) = match ending {
+        OtherEnding::Failed(line) => (keys::OWN_LOG_FAILED, line.as_ref()),
+        OtherEnding::FatalError(line) => (keys::OWN_LOG_FATAL, Some(line)),
+        OtherEnding::Completed => (keys::OWN_LOG_COMPLETED, None),
+    };
+    html! {
+        <li class="tone-lost" id="own-log-ending">
+            if let Some(line) = line { <code>{ line }</code><br /> }
+            <b>{ language.text(key) }</b>
+        </li>
     }
 }
 
@@ -87,10 +107,15 @@ fn render_check(check: &ServerLogCheck, props: &ViewProps) -> Html {
 fn render_log_line(matched: &MatchedLine, props: &ViewProps) -> Html {
     let line_match = &matched.says;
     let step = match line_match {
-        LineMatch::Same { step } | LineMatch::Other { step, .. } => Some(*step),
+        LineMatch::Same { step } | LineMatch::Other { step, .. } | LineMatch::Absent { step } => {
+            Some(*step)
+        }
         LineMatch::Alone | LineMatch::Before { .. } => None,
     };
-    let differs = matches!(line_match, LineMatch::Other { .. } | LineMatch::Alone);
+    let differs = !matches!(
+        line_match,
+        LineMatch::Same { .. } | LineMatch::Before { .. }
+    );
     let explanation = explain_line(line_match, props.language);
     html! {
         <li class={differs.then_some("tone-lost")}>
@@ -109,6 +134,7 @@ fn explain_line(line_match: &LineMatch, language: Language) -> Option<Html> {
             <>{ language.text(keys::OWN_LOG_EXPECTED) }{ " " }<code>{ expected }</code></>
         }),
         LineMatch::Alone => Some(html! { language.text(keys::OWN_LOG_ALONE) }),
+        LineMatch::Absent { .. } => Some(html! { language.text(keys::OWN_LOG_ABSENT) }),
         LineMatch::Before { id, facts } => {
             let explanation = language.sentence(&format!("own-log.{id}"), facts);
             Some(sentence::render_sentence(&explanation))
