@@ -4,9 +4,9 @@
 //! different values.
 
 pub use super::outcome::{AffectedMessageCount, ComparedVerdictField};
-use super::outcome::{Amount, EntryCounts, FileFate, Ledger, Outcome};
+use super::outcome::{Amount, EndKind, EntryCounts, FileFate, Ledger, Outcome};
 use crate::ids::totals;
-use crate::replay::trace::{Change, Mark, Step};
+use crate::replay::trace::{Change, Mark, RuleId, Step};
 use serde::{Deserialize, Serialize};
 use similar::DiffOp;
 use similar::algorithms::{Capture, Compact, Replace, patience};
@@ -110,11 +110,12 @@ pub fn verdict_differences(left: &Outcome, right: &Outcome) -> Vec<ComparedVerdi
 /// Pairs up the overall results of two startups, including the equal parts: how they end, their
 /// offsets and timestamps, byte totals, entry counts and hazards.
 pub fn compare_verdict_fields(left: &Outcome, right: &Outcome) -> Vec<ComparedVerdictField> {
+    let ((left_kind, left_rule), (right_kind, right_rule)) = (ending_of(left), ending_of(right));
     let mut fields = vec![ComparedVerdictField::End {
-        left: left.end.kind,
-        right: right.end.kind,
-        left_rule: left.end.rule.clone(),
-        right_rule: right.end.rule.clone(),
+        left: left_kind,
+        right: right_kind,
+        left_rule,
+        right_rule,
     }];
 
     let marks: BTreeSet<&Mark> = left.marks.keys().chain(right.marks.keys()).collect();
@@ -160,6 +161,17 @@ pub fn compare_verdict_fields(left: &Outcome, right: &Outcome) -> Vec<ComparedVe
         });
     }
     fields
+}
+
+/// Returns how a startup ends, and the rule or the finding that decides it. A version that cannot
+/// read the files has no result, even if nothing in their log would stop it.
+pub fn ending_of(outcome: &Outcome) -> (EndKind, Option<RuleId>) {
+    match (outcome.end.kind, outcome.version_conflict()) {
+        (EndKind::Started, Some(conflict)) => {
+            (EndKind::Unreadable, Some(conflict.id.clone().into()))
+        }
+        (kind, _) => (kind, outcome.end.rule.clone()),
+    }
 }
 
 /// Returns [`UNUSED_MARK`] if the outcome has no such offset or timestamp.

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use storescope_bytes::decode::num::{long_len, long_of};
 use storescope_language::{FindingText, Language, Sentence, keys, numbers};
 use storescope_model::contents::log_pair::{EntryTotals, LogComparison};
+use storescope_model::effect::Cure;
 use storescope_model::facts;
 use storescope_model::harm::Harm;
 use storescope_model::ids::{self, totals};
@@ -31,10 +32,15 @@ pub struct ComparedValue {
 /// Formats one compared value.
 pub(crate) fn compared_value(field: &ComparedVerdictField, language: Language) -> ComparedValue {
     match field {
-        ComparedVerdictField::End { left, right, .. } => ComparedValue {
+        ComparedVerdictField::End {
+            left,
+            right,
+            left_rule,
+            right_rule,
+        } => ComparedValue {
             label: language.text(keys::DIFFERS_END).to_owned(),
-            left: startup_result_label(*left, language).to_owned(),
-            right: startup_result_label(*right, language).to_owned(),
+            left: ending_label(*left, left_rule.as_deref(), language).to_owned(),
+            right: ending_label(*right, right_rule.as_deref(), language).to_owned(),
         },
         ComparedVerdictField::Mark { mark, left, right } => ComparedValue {
             label: mark.0.to_string(),
@@ -115,9 +121,17 @@ pub fn comparison_rows(left: &Outcome, right: &Outcome, language: Language) -> V
     all.iter().map(line).collect()
 }
 
-/// Says in a few words how a startup ends.
-pub fn startup_result_label(kind: EndKind, language: Language) -> &'static str {
+/// Says in a few words why the broker will not run, or returns `None` if it will.
+pub fn failure_label(outcome: &Outcome, language: Language) -> Option<&'static str> {
+    let (kind, rule) = difference::ending_of(outcome);
+    (kind != EndKind::Started).then(|| ending_label(kind, rule.as_deref(), language))
+}
+
+/// Says in a few words how a startup ends. `rule` is the rule or the finding that decides it.
+fn ending_label(kind: EndKind, rule: Option<&str>, language: Language) -> &'static str {
+    let cure = rule.and_then(ids::find).map(|(_, effect)| effect.cure);
     language.text(match kind {
+        _ if cure == Some(Cure::OtherVersion) => keys::DIFFERS_CANNOT_READ,
         EndKind::Started => keys::DIFFERS_STARTS,
         EndKind::Refused => keys::DIFFERS_REFUSES,
         EndKind::Hangs => keys::DIFFERS_HANGS,
@@ -345,8 +359,8 @@ fn divergent_step(
     })
 }
 
-/// Removes the steps, files and partitions of an outcome, and the findings that are neither limits
-/// nor hazards.
+/// Removes the steps, files and partitions of an outcome, and the notes that do not limit its
+/// result.
 fn discard_details(outcome: &mut Outcome) {
     outcome.trace = Default::default();
     outcome.rules.clear();
@@ -355,7 +369,7 @@ fn discard_details(outcome: &mut Outcome) {
     outcome.map = StoreMap::default();
     outcome
         .findings
-        .retain(|finding| finding.limits || finding.hazard.is_some());
+        .retain(|finding| finding.limits || finding.hazard.is_some() || finding.is_serious());
 }
 
 /// The parts of a second recovery that are needed to compare it with the first.

@@ -3,10 +3,10 @@
 use super::release_groups::format_version_ranges;
 use super::side_by_side::RecoveryComparison;
 use storescope_language::{Language, Sentence, keys};
-use storescope_model::facts;
 use storescope_model::harm::Harm;
 use storescope_model::ids::{self, totals};
 use storescope_model::result::difference::ComparedVerdictField;
+use storescope_model::{Fact, facts};
 
 /// Versions whose recoveries have the same result.
 pub struct VersionResult<'c> {
@@ -59,7 +59,9 @@ pub fn headline(results: &[VersionResult<'_>], is_complete: bool, language: Lang
         (_, false) => keys::VERSIONS_DIFFER_AT_LEAST,
         (_, true) => keys::VERSIONS_DIFFER,
     };
-    language.sentence(key, &facts! { n = results.len() })
+    let releases = results.first().map_or("", |result| &result.label);
+    let facts = facts! { n = results.len(), releases = Fact::word(releases.to_owned()) };
+    language.sentence(key, &facts)
 }
 
 /// Returns true if a difference changes nothing for producers and consumers.

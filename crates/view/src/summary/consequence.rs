@@ -31,12 +31,21 @@ fn without_plans(
     })
 }
 
+/// Says why the simulated version cannot read the files. Its losses then mean nothing.
+fn describe_version_conflict(context: &SummaryContext<'_>) -> Option<Sentence> {
+    let conflict = context.outcome.version_conflict()?;
+    let headline = context.text(keys::CONSEQUENCE_CANNOT_READ);
+    Some(headline.then(context.language.finding(conflict)))
+}
+
 fn describe_consequence(context: &SummaryContext<'_>) -> Sentence {
     let failure = match context.outcome.end.kind {
         EndKind::Refused => keys::CONSEQUENCE_FAILS,
         EndKind::Hangs => keys::CONSEQUENCE_HANGS,
         EndKind::Unreadable => keys::SUMMARY_NO_RESULT,
-        EndKind::Started => return describe_costs(context),
+        EndKind::Started => {
+            return describe_version_conflict(context).unwrap_or_else(|| describe_costs(context));
+        }
     };
     context.text(failure).then(describe_first_cause(context))
 }
@@ -53,6 +62,9 @@ pub(crate) fn startup_result(outcome: &Outcome, language: Language) -> Sentence 
 
 fn describe_startup(context: &SummaryContext<'_>) -> Sentence {
     let failure = match context.outcome.end.kind {
+        EndKind::Started if let Some(conflict) = describe_version_conflict(context) => {
+            return conflict;
+        }
         EndKind::Started => {
             return context
                 .text(keys::VERDICT_STARTS)

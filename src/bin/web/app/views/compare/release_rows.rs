@@ -9,7 +9,7 @@ use storescope_model::Outcome;
 use storescope_model::facts;
 use storescope_view::Tone;
 use storescope_view::compare::release_groups::is_simulated_with_any_release;
-use storescope_view::compare::side_by_side::startup_result_label;
+use storescope_view::compare::side_by_side::failure_label;
 use storescope_view::compare::versions::{self, VersionResult};
 use storescope_view::results::amounts::{Amounts, amounts};
 use yew::prelude::*;
@@ -131,19 +131,18 @@ impl<'v> ReleaseResults<'v> {
                 .map_or((&loaded.outcome, &shown_amounts), |it| {
                     (&it.outcome, &it.amounts)
                 });
-            let log = match outcome.end.gets_ready() {
-                true => render_log(amounts),
-                false => {
-                    html! { <b class="tone-lost">{ startup_result_label(outcome.end.kind, language) }</b> }
-                }
+            let log = match failure_label(outcome, language) {
+                Some(failure) => html! { <b class="tone-lost">{ failure }</b> },
+                None => render_log(amounts),
             };
             let values = self.values(outcome, amounts).into_iter().zip(&shown_values);
-            let values = values.map(|(value, shown)| match (is_shown, value == *shown) {
-                (true, _) => value.into(),
-                (false, true) => {
+            let values = values.map(|(value, shown)| match value {
+                None => "–".into(),
+                Some(value) if is_shown => value.into(),
+                _ if value == *shown => {
                     html! { <span class="quiet">{ language.text(keys::VERSIONS_SAME) }</span> }
                 }
-                (false, false) => html! { <b>{ value }</b> },
+                Some(value) => html! { <b>{ value }</b> },
             });
             let mark = is_shown.then(|| format!(" {}", language.text(keys::VERSIONS_SHOWN)));
             rows.row(Row {
@@ -155,17 +154,17 @@ impl<'v> ReleaseResults<'v> {
         }
     }
 
-    fn values(&self, outcome: &Outcome, amounts: &Amounts) -> Vec<String> {
+    /// Returns the numbers of a row. A startup that does not complete has none to compare.
+    fn values(&self, outcome: &Outcome, amounts: &Amounts) -> Vec<Option<String>> {
         let mut values = vec![
-            numbers::bytes(amounts.dropped),
-            numbers::grouped(long_of(outcome.counts.rebuilt())),
+            Some(numbers::bytes(amounts.dropped)),
+            Some(numbers::grouped(long_of(outcome.counts.rebuilt()))),
         ];
         if self.has_process_offset() {
-            values.push(
-                amounts
-                    .process_offset
-                    .map_or("–".to_owned(), numbers::offset),
-            );
+            values.push(amounts.process_offset.map(numbers::offset));
+        }
+        if failure_label(outcome, self.view.language).is_some() {
+            values.fill(None);
         }
         values
     }
