@@ -61,7 +61,7 @@ pub use storescope_model::replay::fact::{Fact, Facts, UserDataKind};
 #[doc(inline)]
 pub use storescope_model::replay::lane::{Lane, LaneKind};
 #[doc(inline)]
-pub use storescope_model::replay::map::{MapFile, StoreMap};
+pub use storescope_model::replay::map::{DiskExtents, MapFile, StoreMap};
 #[doc(inline)]
 pub use storescope_model::replay::rule::{Phase, RuleCitation, StepKind, UpstreamBug};
 #[doc(inline)]

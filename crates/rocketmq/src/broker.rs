@@ -27,7 +27,7 @@ use storescope_model::contents::rows::{
 };
 use storescope_model::edit::Edit;
 use storescope_model::lab_action::{SimulatedMessageSpec, UnflushedRange, WriteStage};
-use storescope_model::replay::map::LaneKind;
+use storescope_model::replay::map::{DiskExtents, LaneKind, StoreMap};
 use storescope_model::replay::sub_steps::{SubStepRange, SubSteps};
 use storescope_model::replay::trace::StoreSnapshotPoint;
 use storescope_model::result::check_report::CheckReport;
@@ -600,6 +600,10 @@ impl broker::StoreBrowser for RocketMq {
             name,
             image,
         )
+    }
+
+    fn extents_on_disk(&self, store: &Store, map: &StoreMap) -> Result<DiskExtents, ReadError> {
+        contents::extents::extents_on_disk(store, map)
     }
 
     fn queue_or_index_of_file(

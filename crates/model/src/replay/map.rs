@@ -12,6 +12,7 @@ use super::trace::{Change, LaneEnd, LaneMove, Mark, Trace};
 use rpds::Vector;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use storescope_bytes::decode::num::pos_of;
 use storescope_bytes::store::StorePath;
 
 /// A file in the store diagram. It either comes from the input or is created by the broker.
@@ -119,6 +120,17 @@ pub struct StoreStateAtStep {
     /// True once the startup has finished. Log ranges that are still unread at that point will
     /// never be read.
     pub is_over: bool,
+    /// True for the store before any recovery, as [`StoreMap::as_found`] gives it.
+    pub is_as_found: bool,
+}
+
+/// How far the log, the queues and the index files are written, according to the files themselves.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DiskExtents {
+    /// The log offset after which the log files have only zeros.
+    pub log_end: i64,
+    /// The end of each queue and index file, by its index in [`StoreMap::lanes`].
+    pub lanes: Vec<(usize, LaneEnd)>,
 }
 
 impl StoreMap {
@@ -135,6 +147,7 @@ impl StoreMap {
     /// them only in later steps.
     pub fn as_found(&self, trace: &Trace) -> StoreStateAtStep {
         let mut state = self.at(trace, 0);
+        state.is_as_found = true;
         // The first change to each lane or time shows the value that it had in the input.
         for change in trace.steps.iter().flat_map(|step| &step.changes) {
             match *change {
@@ -185,6 +198,24 @@ impl StoreStateAtStep {
         }));
         let lanes = map.lanes.iter().skip(self.lanes.len());
         self.lanes.extend(lanes.map(LaneState::not_yet_read));
+    }
+
+    /// Ends the log files at `extents`, and the lanes that recovery has not read.
+    pub fn set_extents(&mut self, extents: &DiskExtents) {
+        for index in 0..self.files.len() {
+            let is_log = |file| self.kind_of(file) == Some(LaneKind::Log);
+            if self.files.get(index).is_some_and(is_log)
+                && let Some(state) = self.files.get_mut(index)
+            {
+                let written = pos_of(extents.log_end.saturating_sub(state.file.start));
+                state.wrote = written.min(state.file.size);
+            }
+        }
+        for &(lane, end) in &extents.lanes {
+            if self.lanes.get(lane).is_some_and(|lane| !lane.known) {
+                self.move_lane_end(lane, LaneEnd::EMPTY, end, LaneMove::Read);
+            }
+        }
     }
 
     /// Returns whether a file belongs to the log, a queue or an index.

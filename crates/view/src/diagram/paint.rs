@@ -109,10 +109,10 @@ impl Paint {
     /// Returns the fill for a part of the log that recovery has not read. Until its scan begins,
     /// it is simply on disk.
     pub(super) fn of_unread(outcome: &Outcome, state: &StoreStateAtStep) -> Self {
-        if outcome.end.is_loaded()
+        let awaits_scan = outcome.end.is_loaded()
             && !state.is_over
-            && state.log.within(0, i64::MAX).next().is_none()
-        {
+            && state.log.within(0, i64::MAX).next().is_none();
+        if state.is_as_found || awaits_scan {
             Self::Entries
         } else {
             Self::NotReached

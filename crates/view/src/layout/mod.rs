@@ -10,6 +10,7 @@
 //! | [`animation`] | The frames of the playback. |
 //! | `step_changes` | What a step changed on the map. |
 //! | [`log_bars`] | The verified, skipped and truncated parts of the log. |
+//! | [`on_disk`] | The map before any recovery. |
 //! | `lanes` | The order of the queues. |
 //! | [`timeline`] | What all steps share. |
 //! | [`lane_filter`] | The filter, sort order and pins for the queue rows. |
@@ -20,6 +21,7 @@ pub mod lane_filter;
 pub(crate) mod lanes;
 pub mod log_bars;
 pub mod map_table;
+pub mod on_disk;
 pub mod replay;
 pub mod selection;
 pub(crate) mod step_changes;

@@ -88,3 +88,13 @@ fn the_headline_for_a_part_of_a_store_counts_what_its_problem_loses() -> Result<
     assert!(headline.contains("discard 14 281 messages"), "{headline}");
     Ok(())
 }
+
+#[test]
+fn the_files_on_disk_are_drawn_although_the_startup_fails() -> Result<()> {
+    let browser = Browser::at_sample("refused", "&state=disk")?;
+    for row in [".log", ".queue", ".index"] {
+        browser.wait_for_element(&format!("#map {row} [data-paint=entries]"))?;
+    }
+    assert!(!browser.exists("#map [data-paint=unread]")?);
+    Ok(())
+}

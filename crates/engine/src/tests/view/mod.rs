@@ -4,6 +4,7 @@ mod cause;
 mod designs;
 mod diagram;
 mod happened;
+mod on_disk;
 mod past_damage;
 mod preview;
 mod slots;

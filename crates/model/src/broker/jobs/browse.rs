@@ -8,7 +8,7 @@ use crate::contents::rows::{
     EntryRow, FetchRequest, FetchResponse, KeyQuery, KeyQueryResult, LogScanProgress,
     MessageDetails, MessageRow, PullRequest, PullResponse, QueueOrIndexEntryList, ScanPosition,
 };
-use crate::replay::map::LaneKind;
+use crate::replay::map::{DiskExtents, LaneKind, StoreMap};
 use crate::replay::trace::StoreSnapshotPoint;
 use crate::result::outcome::Outcome;
 use storescope_bytes::decode::FieldTree;
@@ -86,6 +86,11 @@ pub trait StoreBrowser: StoreDetector {
             self.info().name,
             "listing log records",
         ))
+    }
+
+    /// Reads how far the files of `map` are written.
+    fn extents_on_disk(&self, _store: &Store, _map: &StoreMap) -> Result<DiskExtents, ReadError> {
+        Err(ReadError::unsupported(self.info().name, "measuring files"))
     }
 
     /// Describes a consume queue, an index file or the indexes of a partition as a list of entries.

@@ -25,8 +25,10 @@ use playback::Playback;
 use side::Tab;
 use std::collections::BTreeSet;
 use std::rc::Rc;
+use storescope_bytes::store::ReadError;
 use storescope_language::keys;
 use storescope_model::facts;
+use storescope_model::replay::map::DiskExtents;
 use storescope_model::replay::sub_steps::{SubStepRange, SubSteps};
 use storescope_model::result::difference::{OutcomeDifference, difference};
 use storescope_view::browse::partitions;
@@ -34,6 +36,7 @@ use storescope_view::common::steps::StepRow;
 use storescope_view::diagram::pin::Pin;
 use storescope_view::diagram::tracks::axis;
 use storescope_view::layout::lane_filter::QueueRowFilter;
+use storescope_view::layout::on_disk::on_disk;
 use storescope_view::layout::story::{Chapter, chapters, main_chapter, stops};
 use storescope_view::navigation::route::{StoreState, View};
 use storescope_view::summary::happened::what_happened;
@@ -84,11 +87,22 @@ pub struct TimelineView {
     unmodified_steps: Option<OutcomeDifference>,
     /// The offset under the crosshair, which stays in place while zooming.
     pointed: Option<i64>,
+    extents: Extents,
     shows_table: bool,
     shows_consumers: bool,
     /// The step to which the story was last scrolled.
     scrolled_to: Option<u32>,
     _key_listener: Option<EventListener>,
+}
+
+/// The measurement of the files that recovery leaves unread, which the state on disk needs.
+#[derive(Default)]
+enum Extents {
+    #[default]
+    NotNeeded,
+    Requested,
+    Measured(DiskExtents),
+    Unreadable,
 }
 
 /// A user action or a worker reply.
@@ -99,6 +113,7 @@ pub enum Msg {
     Tab(Tab),
     Tick,
     SubSteps(SubStepRange, Result<SubSteps, String>),
+    Measured(Result<DiskExtents, ReadError>),
 }
 
 impl Component for TimelineView {
@@ -174,6 +189,11 @@ impl Component for TimelineView {
             Msg::Track(event) => {
                 self.on_track_event(&ctx.props().view, event);
                 false
+            }
+            Msg::Measured(reply) => {
+                self.extents = reply.map_or(Extents::Unreadable, Extents::Measured);
+                self.follow_route(ctx);
+                true
             }
             Msg::Tick => self.play_next_frame(ctx),
             Msg::SubSteps(range, reply) => {
@@ -269,6 +289,9 @@ impl TimelineView {
                 <p id="happened">
                     if props.route.state == StoreState::OnDisk {
                         { props.language.text(keys::STATE_ABOUT_ON_DISK) }
+                        if matches!(self.extents, Extents::Unreadable) {
+                            { " " }{ props.language.text(keys::STATE_ON_DISK_UNREAD) }
+                        }
                     } else {
                         { self.happened.clone() }
                     }
@@ -326,7 +349,7 @@ impl TimelineView {
             .iter()
             .find(|fate| Some(&fate.name) == route.partition.as_ref());
         if route.state == StoreState::OnDisk {
-            return self.playback.seek_to_disk(loaded);
+            return self.show_disk(ctx);
         }
         let wanted = props
             .requested_step()
@@ -343,6 +366,26 @@ impl TimelineView {
                 })
         };
         self.playback.seek(loaded, step, route.inside, &request);
+    }
+
+    /// Shows the files before recovery, and has those measured that recovery leaves unread.
+    fn show_disk(&mut self, ctx: &Context<Self>) {
+        let ViewProps {
+            loaded, queries, ..
+        } = &ctx.props().view;
+        let measured = match &self.extents {
+            Extents::Measured(extents) => Some(extents),
+            _ => None,
+        };
+        let disk = on_disk(&loaded.outcome, &loaded.replay.last, measured);
+        self.playback.seek_to_disk(disk.state);
+        if !disk.is_complete && matches!(self.extents, Extents::NotNeeded) {
+            self.extents = Extents::Requested;
+            let link = ctx.link().clone();
+            queries.send(query::MeasureFiles, move |reply| {
+                link.send_message(Msg::Measured(reply))
+            });
+        }
     }
 
     /// Renders the recovery of the unmodified store at the corresponding step, below that of an

@@ -9,7 +9,7 @@
 use crate::app::state::LoadedStore;
 use gloo::timers::callback::Timeout;
 use std::collections::VecDeque;
-use storescope_model::replay::map::{LaneKind, RebuiltAndTruncatedCounts, StoreStateAtStep};
+use storescope_model::replay::map::StoreStateAtStep;
 use storescope_model::replay::sub_steps::{RunOfMessages, SubStepRange, SubSteps};
 use storescope_view::common::steps::{self, StepRow};
 use storescope_view::layout::animation::{self, Frame, GROWTH_MS};
@@ -105,31 +105,8 @@ impl Playback {
         }
     }
 
-    /// Moves to before the first step. The queues and the index are as long as recovery finds them.
-    pub fn seek_to_disk(&mut self, loaded: &LoadedStore) {
-        let at = |step| loaded.replay.at(&loaded.outcome.trace, step);
-        let steps = &loaded.outcome.trace.steps;
-        let before_change = |counts: fn(&StoreStateAtStep) -> RebuiltAndTruncatedCounts| {
-            let unchanged =
-                steps.partition_point(|it| counts(&at(it.number)) == Default::default());
-            let last = unchanged.checked_sub(1).and_then(|index| steps.get(index));
-            at(last.map_or(0, |step| step.number))
-        };
-        let mut state = at(0);
-        if !loaded.outcome.broker.has_partitions() {
-            let queues = before_change(|state| state.of_queues);
-            let index = before_change(|state| state.of_index);
-            for (number, lane) in loaded.outcome.map.lanes.iter().enumerate() {
-                let found = match lane.kind {
-                    LaneKind::Queue => queues.lanes.get(number),
-                    LaneKind::Index => index.lanes.get(number),
-                    _ => None,
-                };
-                if let Some((shown, found)) = state.lanes.get_mut(number).zip(found) {
-                    shown.clone_from(found);
-                }
-            }
-        }
+    /// Moves to before the first step, where the store is in this `state`.
+    pub fn seek_to_disk(&mut self, state: StoreStateAtStep) {
         (self.selected, self.offset_in_step) = (0, None);
         (self.before, self.now) = (state.clone(), state);
     }
