@@ -100,6 +100,14 @@ fn is_zero(delay: &u8) -> bool {
 }
 
 impl SimulatedMessageSpec {
+    /// The most messages that one write stores.
+    pub const MAX_COUNT: u32 = 1000;
+
+    /// Returns the number of messages that the broker is given.
+    pub fn limited_count(&self) -> u32 {
+        self.count.clamp(1, Self::MAX_COUNT)
+    }
+
     /// Returns the body of the message with this zero-based number. If there are several, each body
     /// ends with its own number, unless `body` has one line for each message.
     pub fn body_of(&self, number: u32) -> String {

@@ -25,6 +25,8 @@ pub struct FaultInjectionResult {
     /// The store against which losses are counted: the state after the last simulated writes, or
     /// else the initial store.
     pub held: Store,
+    /// The indexes of the actions that changed nothing.
+    pub ineffective: Vec<usize>,
 }
 
 /// Applies `actions` in order to a copy of `store`.
@@ -38,18 +40,23 @@ pub(crate) fn apply_actions(
     let mut current = store.clone();
     // Losses are counted against this state, so it follows the writes but not the faults.
     let mut baseline = store.clone();
-    for action in actions {
+    let mut ineffective = Vec::new();
+    for (index, action) in actions.iter().enumerate() {
         match action {
             SimulatedWriteOrFault::Empty => {
                 current = apply(&current, &broker.edits_to_empty_store(&current))?;
                 baseline = current.clone();
             }
             SimulatedWriteOrFault::Live { message, until } => {
-                current = simulate_writes(broker, &current, options, message, *until)?;
+                match simulate_writes(broker, &current, options, message, *until)? {
+                    Some(written) => current = written,
+                    None => ineffective.push(index),
+                }
                 baseline = current.clone();
             }
             fault => {
                 let edits = fault_to_edits(broker, &current, options, fault)?;
+                ineffective.extend(edits.is_empty().then_some(index));
                 current = apply(&current, &edits)?;
             }
         }
@@ -57,24 +64,24 @@ pub(crate) fn apply_actions(
     Ok(FaultInjectionResult {
         store: current,
         held: baseline,
+        ineffective,
     })
 }
 
-/// Simulates a broker that starts, appends messages and stops. If it does not start, the store
-/// stays unchanged.
+/// Simulates a broker that starts, appends messages and stops. Returns `None` if it does not
+/// start, or cannot store them.
 fn simulate_writes(
     broker: &dyn BrokerModel,
     store: &Store,
     options: &RecoveryOptions,
     message: &SimulatedMessageSpec,
     until: WriteStage,
-) -> Result<Store, SimulationError> {
+) -> Result<Option<Store>, SimulationError> {
     let started = broker.simulate_startup(store, options, false, &mut |_| {})?;
-    let left = match started.outcome.end.kind {
+    Ok(match started.outcome.end.kind {
         EndKind::Started => broker.simulate_writes(&started, options, message, until)?,
         _ => None,
-    };
-    Ok(left.unwrap_or_else(|| store.clone()))
+    })
 }
 
 /// Translates a simulated fault into byte-level edits. The list is empty if the fault changes bytes

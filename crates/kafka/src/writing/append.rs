@@ -195,7 +195,7 @@ fn simulated_records(
     first_offset: i64,
     first_timestamp: i64,
 ) -> Vec<Record> {
-    (0..message.count.clamp(1, MAX_RECORDS))
+    (0..message.limited_count())
         .map(|number| Record {
             offset: first_offset.saturating_add(number.into()),
             timestamp: first_timestamp.saturating_add(number.into()),
@@ -209,8 +209,6 @@ fn simulated_records(
 /// The time between a segment's last batch and the simulated one.
 const BATCH_INTERVAL_MS: i64 = 1000;
 
-/// The maximum number of records in one simulated batch.
-const MAX_RECORDS: u32 = 1000;
 /// The timestamp to use if the segment has no record yet: 2026-01-01.
 const FIRST_TIME: i64 = 1_767_225_600_000;
 

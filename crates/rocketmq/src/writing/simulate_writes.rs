@@ -167,8 +167,8 @@ fn dispatch_appended_messages(
     Ok(final_store(&recovery))
 }
 
-/// Appends between one and [`MAX_MESSAGES`] messages to the commit log, and returns the new store
-/// and the last store time. Returns `None` if they cannot be appended.
+/// Appends the messages to the commit log, and returns the new store and the last store time.
+/// Returns `None` if they cannot be appended.
 fn append_messages(
     store: &Store,
     recovery: &RecoveryResult,
@@ -183,7 +183,7 @@ fn append_messages(
     let mut queue_offset = next_queue_offset(store, &layout, &queue)?;
     let mut store_time = startup::last_store_time(&recovery.outcome).unwrap_or(FIRST_STORE_TIME_MS);
     let interval_ms = i64::from(spec.interval_seconds.unwrap_or(1)).saturating_mul(1000);
-    for number in 0..spec.count.clamp(1, MAX_MESSAGES) {
+    for number in 0..spec.limited_count() {
         store_time = store_time.saturating_add(interval_ms);
         let properties = encode_properties(spec, queue_offset);
         let body = spec.body_of(number);
@@ -281,10 +281,6 @@ impl<'s> LogAppender<'s> {
         self.offset = self.offset.saturating_add(len);
     }
 }
-
-/// The maximum number of messages that one simulated write appends. The feature is meant for small
-/// stores.
-const MAX_MESSAGES: u32 = 1000;
 
 /// The time from sending a simulated message to storing it.
 const SEND_LATENCY_MS: i64 = 3;

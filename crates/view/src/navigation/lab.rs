@@ -23,11 +23,16 @@ use storescope_model::{Fact, Location, Outcome};
 
 impl Route {
     /// Returns this navigation state with one more crash lab action (a simulated fault or write)
-    /// applied. This clears the redo list.
+    /// applied. This clears the redo list. An action on the entire store also clears the selection,
+    /// so that the lab selects the new last record.
     pub fn with_lab_action(&self, action: SimulatedWriteOrFault) -> Self {
+        let place = self.place.clone().filter(|_| action.file().is_some());
         let mut actions = self.asked.actions.clone();
         actions.push(action);
-        self.with_actions(actions, Vec::new())
+        Self {
+            place,
+            ..self.with_actions(actions, Vec::new())
+        }
     }
 
     /// Returns this navigation state with a crash lab action that empties the store. Settings that
@@ -143,6 +148,18 @@ pub fn describe_lab_action(
     language.sentence(key, &facts)
 }
 
+/// Says why a crash lab action changed nothing.
+pub fn describe_ineffective_action(action: &SimulatedWriteOrFault, language: Language) -> Sentence {
+    match (action, action.file()) {
+        (SimulatedWriteOrFault::Set { field, value, .. }, _) => {
+            let facts = facts! { field = field, value = value };
+            language.sentence(keys::LAB_NO_EFFECT_SET, &facts)
+        }
+        (_, Some(path)) => language.sentence(keys::LAB_NO_EFFECT_FAULT, &facts! { path = path }),
+        (_, None) => language.sentence(keys::LAB_NO_EFFECT_WRITE, &facts! {}),
+    }
+}
+
 fn describe_simulated_writes(
     outcome: &Outcome,
     message: &SimulatedMessageSpec,
@@ -150,7 +167,7 @@ fn describe_simulated_writes(
     language: Language,
 ) -> Sentence {
     let facts = facts! {
-        n = i64::from(message.count.max(1)),
+        n = i64::from(message.limited_count()),
         queue = Fact::queue(format!("{}/{}", message.topic, message.queue)),
     };
     let key = match until {
@@ -315,7 +332,7 @@ fn damaging_actions(location: &Location, flip_at: u64) -> [SuggestedLabAction; 5
     };
     let zero_rest = SimulatedWriteOrFault::Zero {
         file: file(),
-        at,
+        at: at.saturating_add(location.length / 2),
         length: None,
     };
     let zero_page = SimulatedWriteOrFault::Zero {
@@ -329,7 +346,7 @@ fn damaging_actions(location: &Location, flip_at: u64) -> [SuggestedLabAction; 5
         length: location.length.clamp(MIN_GARBAGE_BYTES, PAGE),
         seed: seed_from_offset(at),
     };
-    // The same fault has one label for a selected record and another for a single byte.
+    // Of a selected record the first half remains, and of a single byte nothing.
     let zero_rest_id = if location.length > 1 {
         "half"
     } else {

@@ -60,3 +60,37 @@ fn a_deleted_abort_is_a_clean_shutdown_and_undo_restores_the_guessed_version() -
     assert!(!browser.hash()?.contains("release="));
     Ok(())
 }
+
+#[test]
+fn undo_to_a_write_offers_the_same_faults_and_a_typed_count_stays() -> Result<()> {
+    let browser = Browser::at_sample("clean-stop", "&view=lab")?;
+    browser.click("#lab-write")?;
+    browser.fill("[data-write=count]", "")?;
+    browser.wait_for_element("#lab-invalid")?;
+    assert!(browser.exists("[data-until=stored]:disabled")?);
+    let count = "return document.querySelector('[data-write=count]').value";
+    assert_eq!(browser.js(count, &serde_json::json!([]))?, "");
+    browser.fill("[data-write=count]", "5")?;
+    browser.click("[data-until=stored]")?;
+    let mut flips = Vec::new();
+    for _ in 0..2 {
+        browser.wait_data("#lab-view", "happened", "1")?;
+        browser.wait_for_element("[data-do=power-nothing]")?;
+        browser.click("[data-do=flip]")?;
+        browser.wait_data("#lab-view", "happened", "2")?;
+        flips.push(browser.text("#lab-actions [data-action='1']")?);
+        browser.click("#lab-undo")?;
+    }
+    assert_eq!(flips[0], flips[1]);
+    Ok(())
+}
+
+#[test]
+fn a_write_that_a_failing_broker_never_made_is_listed_as_that() -> Result<()> {
+    let browser = Browser::at_sample("refused", "&view=lab")?;
+    browser.click("#lab-write")?;
+    browser.click("[data-until=stored]")?;
+    browser.wait_data("#lab-view", "happened", "1")?;
+    crate::texts::assert_text(&browser.text("#lab-actions")?, "lab.no-effect.write", &[]);
+    Ok(())
+}

@@ -254,6 +254,9 @@ fn a_flipped_bit_ends_the_log_at_its_record() {
             .decode_fields_at(&store, &asked, &last.place)
             .unwrap();
         let offers = lab::lab_actions_at_location(&started, &last.place, Some(&fields));
+        let half = offers.iter().find(|offer| offer.id == "half").unwrap();
+        let middle = last.place.offset + last.place.length / 2;
+        assert!(matches!(half.action, SimulatedWriteOrFault::Zero { at, .. } if at == middle));
         let flip = offers.into_iter().find(|offer| offer.id == "flip").unwrap();
         let flipped = outcome(&after(&store, &asked, &[flip.action]).unwrap(), &asked);
         let cut = |outcome: &Outcome| outcome.ledger.cut_unreadable.bytes;

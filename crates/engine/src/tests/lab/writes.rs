@@ -7,10 +7,12 @@ use crate::operations;
 use analysed::kafka::KafkaCase;
 use analysed::{case_of, kafka, recovery_options, store_of};
 use storescope_bytes::store::{Store, StorePath};
+use storescope_language::Language;
 use storescope_model::Outcome;
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::lab_action::{SimulatedMessageSpec, SimulatedWriteOrFault, WriteStage};
 use storescope_model::result::outcome::EndKind;
+use storescope_view::navigation::lab::describe_lab_action;
 
 const RELEASES: [&str; 5] = ["4.9.3", "4.9.8", "5.1.4", "5.3.3", "5.5.1"];
 
@@ -212,4 +214,38 @@ fn after(
     actions: &[SimulatedWriteOrFault],
 ) -> Result<Store, SimulationError> {
     faults::apply_actions(store, asked, actions).map(|left| left.store)
+}
+
+#[test]
+fn the_list_of_edits_says_what_really_happened() {
+    let write = |count| SimulatedWriteOrFault::Live {
+        message: SimulatedMessageSpec {
+            topic: "TopicA".to_owned(),
+            count,
+            ..SimulatedMessageSpec::default()
+        },
+        until: WriteStage::Stored,
+    };
+    let set_size = |value: &str| SimulatedWriteOrFault::Set {
+        file: StorePath::new("commitlog/00000000000000000000"),
+        at: 0,
+        field: "totalSize".to_owned(),
+        value: value.to_owned(),
+    };
+    let ineffective = |name, actions: &[SimulatedWriteOrFault]| {
+        let case = case_of("4.9.3", name);
+        let (store, asked) = (store_of(case.store()), recovery_options(&case));
+        faults::apply_actions(&store, &asked, actions)
+            .unwrap()
+            .ineffective
+    };
+    assert_eq!(ineffective("crash-last-file-empty", &[write(3)]), [0]);
+    let actions = [write(3), set_size("abc"), set_size("7")];
+    assert_eq!(ineffective("clean-shutdown", &actions), [1]);
+
+    let case = case_of("4.9.3", "clean-shutdown");
+    let outcome = analysed::shared_outcome(&case);
+    let said = describe_lab_action(outcome, &write(5000), Language::English).to_string();
+    let limited = describe_lab_action(outcome, &write(1000), Language::English).to_string();
+    assert_eq!(said, limited);
 }

@@ -81,14 +81,12 @@ impl Component for DamageSimulatorView {
     type Message = Msg;
     type Properties = ViewProps;
 
-    /// Requests the recovery of the undamaged store and the details of the selected location. After
-    /// a simulated write, or without a selection, it selects the log's last record instead.
+    /// Requests the recovery of the undamaged store and the details of the selected location.
+    /// Without a selection, it selects the log's last record.
     fn create(ctx: &Context<Self>) -> Self {
         let mut lab = Self::default();
         lab.load_undamaged_recovery(ctx);
-        let last_action = ctx.props().route.asked.actions.last();
-        let follows_write = matches!(last_action, Some(SimulatedWriteOrFault::Live { .. }));
-        if follows_write || selected_location(ctx.props()).is_none() {
+        if selected_location(ctx.props()).is_none() {
             select_last_record(ctx);
         } else {
             lab.request_selected_location_details(ctx);
@@ -454,6 +452,10 @@ impl DamageSimulatorView {
             return html! { <p class="quiet say">{ language.text(keys::LAB_CHOOSE) }</p> };
         };
         let fields = self.inspected.as_ref().map(|inspected| &inspected.fields);
+        // The fields decide which byte a button changes.
+        if fields.is_none() && self.read_error.is_none() {
+            return html! {};
+        }
         let damage_actions = lab::lab_actions_at_location(&props.loaded.outcome, location, fields);
         let heading = lab::describe_location(location, &self.records, language);
         html! {
@@ -574,7 +576,11 @@ fn render_applied_actions(props: &ViewProps) -> Html {
     let earlier_edits = render_earlier_edits(props);
     let actions = &route.asked.actions;
     let entries = actions.iter().enumerate().map(|(index, action)| {
-        let description = lab::describe_lab_action(outcome, action, language);
+        let description = if props.loaded.summary.ineffective_actions.contains(&index) {
+            lab::describe_ineffective_action(action, language)
+        } else {
+            lab::describe_lab_action(outcome, action, language)
+        };
         render_history_entry(
             index.to_string(),
             &description,
