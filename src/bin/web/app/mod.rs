@@ -198,6 +198,7 @@ impl Component for App {
             {
                 loader.return_to_previous_screen();
             }
+            AppMsg::Cancel if loader.reopen_replaced_input(router) => {}
             AppMsg::Cancel | AppMsg::StartOver => {
                 loader.show_landing_page();
                 self.navigate_to(Route::default());
@@ -226,6 +227,7 @@ impl Component for App {
             }
             AppMsg::Listed(token, files) => loader.start_listing_preview(router, token, &files),
             AppMsg::PreviewReady(token, preview) => loader.on_listing_preview(token, preview),
+            AppMsg::FilesReady(token, ref files) if loader.ignore_useless_drop(token, files) => {}
             AppMsg::FilesReady(token, files) => {
                 let files = files.map(|files| loader.apply_drop(router, token, files));
                 loader.on_files_ready(router, token, files);

@@ -173,3 +173,20 @@ fn the_five_items_of_a_healthy_store_give_its_timeline_and_no_alarm() -> Result<
     }
     Ok(())
 }
+
+#[test]
+fn an_empty_folder_leaves_the_store_open_and_half_an_archive_is_no_store() -> Result<()> {
+    let browser = Browser::at_sample("flipped-byte", "&view=result")?;
+    let advice = browser.advice()?;
+    let folder = TempDir::new("empty", |_| {})?;
+    browser.drop_paths("body", &[&folder.0])?;
+    browser.wait_for_element("#trouble")?;
+    assert_eq!(browser.advice()?, advice);
+    assert!(!browser.exists("#ask-again")?);
+
+    let whole = crate::opening::tar_of(&crashed_store("crash-intact"))?;
+    let half = folder.0.join("half.tar");
+    fs::write(&half, &whole[..whole.len() / 2 + 1])?;
+    browser.drop_paths("body", &[&half])?;
+    browser.wait_for_element("#problem [data-finding=archive-cut]")
+}

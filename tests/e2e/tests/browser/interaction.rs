@@ -264,7 +264,7 @@ fn the_start_page_animation_plays_until_the_user_acts() -> Result<()> {
     Ok(())
 }
 
-/// Cancel returns to the start page, from which another store can be opened.
+/// Cancel returns to the start page, from which another store can be opened, or to the open store.
 #[test]
 fn long_work_shows_progress_and_can_be_cancelled() -> Result<()> {
     let file = std::env::temp_dir().join(format!("storescope-{}-large.tar.gz", std::process::id()));
@@ -279,7 +279,12 @@ fn long_work_shows_progress_and_can_be_cancelled() -> Result<()> {
         Ok(browser.exists("#drop")? && !browser.exists("#working")?)
     })?;
     browser.click(".sample[data-id='torn-tail']")?;
+    let advice = browser.advice()?;
+    browser.drop_paths("body", &[&file])?;
+    browser.wait_for_element("#working progress[value]")?;
+    browser.click_while_busy("#cancel")?;
     browser.wait_for_element("#verdict")?;
+    assert_eq!(browser.advice()?, advice);
     std::fs::remove_file(&file)?;
     Ok(())
 }

@@ -45,7 +45,7 @@ fn comparable_part(outcome: &Value) -> Value {
         .collect()
 }
 
-fn tar_of(store: &StoreFiles) -> Result<Vec<u8>> {
+pub fn tar_of(store: &StoreFiles) -> Result<Vec<u8>> {
     let mut tar = tar::Builder::new(Vec::new());
     for dir in &store.dirs {
         let mut header = tar::Header::new_gnu();

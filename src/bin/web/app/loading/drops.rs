@@ -3,7 +3,7 @@
 use super::{Loader, register};
 use crate::app::input::InputFiles;
 use crate::app::routing::Router;
-use crate::app::state::{LoadStage, Screen};
+use crate::app::state::{FailureCause, LoadStage, Screen};
 use std::rc::Rc;
 use storescope_model::broker::RecoveryOptions;
 use storescope_view::navigation::drops::{self, DropAction};
@@ -49,6 +49,52 @@ impl Loader {
             store: store?,
             action,
         })
+    }
+
+    /// Keeps the open store if the drop with this token has no files, or could not be read. Returns
+    /// true if it has done that, and a notice then says why.
+    pub fn ignore_useless_drop(
+        &mut self,
+        token: u32,
+        files: &Result<Rc<InputFiles>, FailureCause>,
+    ) -> bool {
+        let cause = match files {
+            Ok(files) if files.is_empty() => FailureCause::EmptyInput,
+            Err(FailureCause::Drop(why)) => FailureCause::Drop(why.clone()),
+            _ => return false,
+        };
+        let is_this_drop = self.load.as_ref().is_some_and(|load| {
+            load.token == token && load.source == StoreSource::Own(String::new())
+        });
+        let is_store_open = match self.screen {
+            Screen::Recovery(_) => self.queries.workers.has_outcome(),
+            Screen::Nodes => true,
+            _ => false,
+        };
+        if is_this_drop && is_store_open {
+            self.return_to_previous_screen();
+            self.repeat_queries();
+            self.queries.error = Some(cause);
+        }
+        is_this_drop && is_store_open
+    }
+
+    /// Cancels a load whose files have already replaced those of the shown input, and opens that
+    /// input again. Returns false if there is none, or if it is the one that is loading.
+    pub fn reopen_replaced_input(&mut self, router: &mut Router) -> bool {
+        let route = router.route();
+        let shown = match &self.screen {
+            Screen::Recovery(loaded) => Some((loaded.source.clone(), loaded.options.clone())),
+            Screen::Nodes => route.source.clone().zip(Some(route.asked.clone())),
+            _ => None,
+        };
+        let loading = self.load.as_ref().map(|load| &load.source);
+        let Some((source, options)) = shown.filter(|(source, _)| Some(source) != loading) else {
+            return false;
+        };
+        self.cancel_load();
+        self.open_store_source(router, source, options);
+        true
     }
 
     /// Returns the input to open after a drop: the dropped files alone, or together with the

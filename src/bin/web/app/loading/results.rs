@@ -17,7 +17,7 @@ use storescope_model::contents::loss_map::LossMap;
 use storescope_model::result::losses::LossCount;
 use storescope_model::result::outcome::LARGE_LOG_BYTES;
 use storescope_model::result::preview::StartupPreview;
-use storescope_model::{Finding, Progress, Severity};
+use storescope_model::{Finding, Progress, Severity, ids};
 use storescope_view::navigation::route::View;
 use storescope_view::protocol::{OutcomeDetail, Response, StoreSummary};
 use storescope_view::results::overview::Overview;
@@ -187,13 +187,12 @@ impl Loader {
             return true;
         }
         let is_example = self.load.as_ref().is_some_and(|load| load.is_example);
-        if !is_example
-            && summary.stores.is_empty()
-            && summary
-                .findings
-                .iter()
-                .any(|finding| finding.severity == Severity::Error)
-        {
+        let mut errors = (summary.findings.iter()).filter(|it| it.severity == Severity::Error);
+        // The first part of an archive can look like a store, but it gets no result.
+        let is_one_file = self.files().names.files.len() == 1;
+        let has_no_store = errors
+            .any(|error| summary.stores.is_empty() || is_one_file && error.id == ids::ARCHIVE_CUT);
+        if !is_example && has_no_store {
             self.cancel_load();
             self.screen = Screen::NoStore(Rc::new(InputWithoutStore {
                 summary,

@@ -33,13 +33,14 @@ pub fn failure_message(cause: &FailureCause, language: Language) -> String {
     }
 }
 
+fn is_failed_drop(cause: &FailureCause) -> bool {
+    matches!(cause, FailureCause::EmptyInput | FailureCause::Drop(_))
+}
+
 /// Returns a click handler that repeats the load. Returns `None` after an empty or failed drop,
 /// because there are no files to load again.
 fn retry_on_click(failure: &LoadFailure, link: &Scope<App>) -> Option<Callback<MouseEvent>> {
-    if matches!(
-        failure.cause,
-        FailureCause::EmptyInput | FailureCause::Drop(_)
-    ) {
+    if is_failed_drop(&failure.cause) {
         return None;
     }
     let (source, options) = failure.retry.clone()?;
@@ -79,16 +80,18 @@ pub fn render_failure_screen(failure: &LoadFailure, language: Language, link: &S
     }
 }
 
-/// Renders a notice about a failed query, on top of a store that stays open.
+/// Renders a notice about a failed query or drop, on top of a store that stays open.
 pub fn render_query_error(cause: &FailureCause, language: Language, link: &Scope<App>) -> Html {
     html! {
         <section id="trouble" class="card trouble" role="alert">
             <p>{ failure_message(cause, language) }</p>
             <p class="quiet">{ language.text(keys::TROUBLE_STORE_STAYS) }</p>
-            <button id="ask-again" class="primary"
-                    onclick={link.callback(|_| AppMsg::RetryQueries)}>
-                { language.text(keys::TROUBLE_AGAIN) }
-            </button>
+            if !is_failed_drop(cause) {
+                <button id="ask-again" class="primary"
+                        onclick={link.callback(|_| AppMsg::RetryQueries)}>
+                    { language.text(keys::TROUBLE_AGAIN) }
+                </button>
+            }
             <button id="close-trouble" onclick={link.callback(|_| AppMsg::DismissError)}>
                 { language.text(keys::ACTION_CLOSE) }
             </button>
