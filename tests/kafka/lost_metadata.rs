@@ -449,7 +449,7 @@ fn the_error_about_the_cluster_id_leads_to_the_cures() {
             .run_alone("explain logs/server.log"),
     );
     assert!(
-        said.contains("--znodes") && said.contains("docs/kafka-metadata.md"),
+        said.contains("--znodes") && said.contains("manual"),
         "{said}"
     );
 }

@@ -12,7 +12,7 @@ mod host_limits;
 mod host_log;
 mod installation;
 mod interrupted;
-mod last_startup;
+pub(crate) mod last_startup;
 mod misplaced_folders;
 pub(crate) mod missing;
 mod nodes;
@@ -44,6 +44,7 @@ use storescope_kafka::Kafka;
 use storescope_model::broker::{
     BadRequest, BrokerConf, BrokerModel, InstalledVersion, RecoveryOptions,
 };
+use storescope_model::effect::Cure;
 use storescope_model::facts;
 use storescope_model::server_log::explain::LogExplanation;
 use storescope_model::{Fact, Finding, Progress, Severity, history, ids};
@@ -239,6 +240,10 @@ impl<'b> BrokerList<'b> {
         let cache = Cache::wrap_store_files(&mut opened.store);
         opened.conf = conf;
         opened.own_log = server_log;
+        if lesson.is_some() {
+            // A lesson says how its broker stopped, so no marker file was left out of its store.
+            (opened.findings).retain(|finding| !finding.has_cure(Cure::ProvideMarker));
+        }
         opened.lesson = lesson;
         Ok((opened, cache, summaries))
     }

@@ -29,6 +29,11 @@ const REDACTED_ERROR_MESSAGE: &str = "…";
 /// `number-1`.
 const NUMBER_PREFIX: &str = "number-";
 
+/// Returns true if `name` has the form of an alias for a folder, such as `name-1`.
+pub fn is_name_alias(name: &str) -> bool {
+    (name.strip_prefix("name-")).is_some_and(|number| number.parse::<u32>().is_ok())
+}
+
 /// Maps each placeholder in a redacted report, such as `topic-1`, to the real name. The table is
 /// needed to undo a redaction.
 pub type AliasTable = BTreeMap<String, String>;

@@ -3,7 +3,7 @@
 
 use super::ReportOptions;
 use super::document::{Block, Column};
-use super::markup::{STYLE, escape_html};
+use super::markup::{DARK_STYLE, STYLE, escape_html};
 use super::picture;
 use storescope_language::{Sentence, TextSpan, TextStyle, keys};
 
@@ -17,7 +17,7 @@ pub(super) fn render(blocks: &[Block], options: &ReportOptions) -> String {
         "<!doctype html>\n<html lang=\"{lang}\">\n<head>\n<meta charset=\"utf-8\">\n\
         <meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'\">\n\
         <meta name=\"referrer\" content=\"no-referrer\">\n<meta name=\"viewport\" content=\"width=device-width\">\n\
-        <meta name=\"color-scheme\" content=\"light dark\">\n<title>{title}</title>\n<style>\n{STYLE}</style>\n</head>\n<body>\n<main>\n\
+        <meta name=\"color-scheme\" content=\"light dark\">\n<title>{title}</title>\n<style>\n{STYLE}{DARK_STYLE}</style>\n</head>\n<body>\n<main>\n\
         {body}\n</main>\n</body>\n</html>\n"
     )
 }

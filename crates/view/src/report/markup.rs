@@ -5,6 +5,9 @@ use storescope_language::escape::is_control_or_bidi;
 use storescope_texts::html;
 
 pub(super) const STYLE: &str = concat!(include_str!("style.css"), include_str!("picture.css"));
+/// The dark theme of a document. A picture that is a file of its own stays light, because it will
+/// be pasted into other people's documents.
+pub(super) const DARK_STYLE: &str = include_str!("dark.css");
 
 /// Escapes a text for an element or an attribute. Control and bidirectional characters become the
 /// replacement character.

@@ -6,7 +6,7 @@ use storescope_model::effect::Cure;
 use storescope_model::facts;
 use storescope_model::ids::RuleRole;
 use storescope_model::replay::trace::Mark;
-use storescope_model::result::outcome::EndKind;
+use storescope_model::result::outcome::{EndKind, FileFate};
 use storescope_model::{Fact, Facts, Outcome};
 
 /// Returns how the broker stopped and what its recovery will do, or `None` if recovery could not be
@@ -46,7 +46,10 @@ fn shutdown_key(outcome: &Outcome) -> Option<&'static str> {
 fn shutdown(outcome: &Outcome, language: Language) -> Option<Sentence> {
     let key = shutdown_key(outcome)?;
     let mut findings = outcome.findings.iter();
-    let is_assumed = findings.any(|finding| finding.has_cure(Cure::ProvideMarker));
+    // Only a marker that is absent can have been left out.
+    let is_marker = |file: &FileFate| Some(file.path.name()) == outcome.broker.stop_file.as_deref();
+    let is_assumed = findings.any(|finding| finding.has_cure(Cure::ProvideMarker))
+        && !(outcome.files.iter()).any(|file| file.before.is_some() && is_marker(file));
     let key = format!("{key}{}", if is_assumed { ".assumed" } else { "" });
     Some(language.sentence(&key, &Facts::new()))
 }

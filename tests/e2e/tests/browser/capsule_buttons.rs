@@ -31,6 +31,11 @@ fn no_button_of_a_redacted_capsule_leads_to_an_error() -> Result<()> {
         |browser| browser.exists("#capsule"),
     )?;
     assert_eq!(browser.advice()?, advice);
+    assert_eq!(
+        browser.text(".crumb")?,
+        crate::texts::english("header.redacted")
+    );
+    browser.wait_for_element("#map .axis .time")?;
     assert!(!browser.exists("[data-section=lab], #settings-open")?);
     assert!(!browser.exists("#release-switch [value^=rocketmq]:not(:checked)")?);
 

@@ -32,6 +32,7 @@ fn the_timeline_is_saved_with_aliases_unless_the_user_chooses_real_names() -> Re
     };
     let redacted = svg(&["#picture-menu", "#picture-svg"])?;
     assert!(redacted.contains(">topic-") && !redacted.contains("TopicA"));
+    assert!(!redacted.contains("prefers-color-scheme"));
     assert!(redacted.contains("class=\"legend\"") && redacted.contains("processOffset"));
     for part in ["After the repair", "Repair the store."] {
         assert!(redacted.contains(part), "{part}");

@@ -11,7 +11,7 @@ use serde_json::Value;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use storescope_bytes::store::{Store, StorePath};
-use storescope_language::{Language, sentence};
+use storescope_language::{Language, keys, sentence};
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::edit;
 use storescope_model::facts;
@@ -232,6 +232,7 @@ fn assert_page_shows_answer(id: &str, answer: i64) {
     let happened = what_happened(&outcome, Language::English)
         .unwrap()
         .to_string();
+    assert!(!happened.contains("assumed"), "{id}: {happened}");
     let says = |key| shows_with(&happened, key, &facts! { n = answer, offset = answer });
     let group = || totals_by_group(analysis.consumer_offsets(&mut drop).unwrap()).remove(0);
     let is_shown = match lesson.answer.as_str() {
@@ -295,6 +296,28 @@ fn every_built_in_lesson_has_both_languages() {
                 assert_eq!(text.matches('`').count() % 2, 0, "{text}");
                 assert_eq!(text.matches("**").count() % 2, 0, "{text}");
             }
+        }
+    }
+}
+
+/// A lesson names a part of the page in bold and with a capital, and a new term without one.
+#[test]
+fn lessons_name_only_what_the_page_has() {
+    let labels = [
+        keys::TO_DO_HEAD,
+        keys::NAV_PLANS,
+        keys::NAV_CHECK,
+        keys::NAV_POSITIONS,
+    ];
+    for entry in std::fs::read_dir(root().join("lessons")).unwrap() {
+        let text = std::fs::read_to_string(entry.unwrap().path()).unwrap();
+        let bold = text.split("**").skip(1).step_by(2);
+        for name in bold.filter(|name| name.starts_with(char::is_uppercase)) {
+            let key = labels
+                .iter()
+                .find(|key| Language::English.text(key) == name);
+            let chinese = Language::Chinese.text(key.expect(name));
+            assert!(text.contains(&format!("**{chinese}**")), "{chinese}");
         }
     }
 }

@@ -5,7 +5,7 @@ use analysed::kafka::Recover;
 use analysed::texts::shows;
 use analysed::{case, kafka, recover, recovery_options, store_of};
 use storescope_language::{Language, numbers};
-use storescope_model::Outcome;
+use storescope_model::{Finding, Outcome, Severity, facts, ids};
 use storescope_view::results::amounts::amounts;
 use storescope_view::summary::happened::what_happened;
 
@@ -87,4 +87,19 @@ fn the_line_has_the_numbers_of_the_timeline() {
             assert!(line.contains(&format!(" {number}")), "{number} in {line}");
         }
     }
+}
+
+/// The Lab creates the marker after the input was found to lack its hidden files.
+#[test]
+fn a_marker_that_exists_is_not_assumed() {
+    let mut outcome = kafka::case("3.9.2", "clean-corrupt-tail").recover();
+    let id = ids::K_HIDDEN_FILES_MISSING;
+    outcome
+        .findings
+        .push(Finding::new(id, Severity::Info, None, facts! {}));
+    assert!(
+        shows(&line(&outcome), "happened.clean"),
+        "{}",
+        line(&outcome)
+    );
 }

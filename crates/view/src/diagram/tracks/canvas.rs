@@ -271,11 +271,11 @@ impl<'c> Canvas<'c> {
         ticks
     }
 
-    /// Returns some of the times that recovery has noted, for the axis of a summary whose records
-    /// have not been read.
+    /// Returns some of the times that recovery has noted, for an axis whose records will not be
+    /// read.
     fn sampled_times(&self) -> Vec<(i64, i64)> {
         let (outcome, scale) = (self.input.outcome, &self.tracks.scale);
-        if !self.is_summary || outcome.broker.has_partitions() {
+        if !(self.is_summary || self.options.lacks_files) || outcome.broker.has_partitions() {
             return Vec::new();
         }
         let all = (outcome.map.clock.iter()).chain(&self.input.data.losses.last_time);

@@ -53,6 +53,8 @@ pub struct TrackOptions<'o> {
     pub window: Option<(i64, i64)>,
     /// The latest answer to [`Tracks::request`], which may be for an earlier picture.
     pub records: Option<&'o LogWindow>,
+    /// True if the files are absent, so that no `records` will follow.
+    pub lacks_files: bool,
     /// The bytes that the user has chosen.
     pub chosen: Option<&'o Location>,
     pub filter: Option<&'o QueueRowFilter>,
@@ -72,6 +74,7 @@ impl<'o> TrackOptions<'o> {
             log: axis::most_affected_log(input),
             window: None,
             records: None,
+            lacks_files: false,
             chosen: None,
             filter: None,
             expanded: ExpandedRowGroups::default(),

@@ -14,6 +14,7 @@ use crate::landing::preferences::Theme;
 use crate::landing::{icons, render_language_and_theme_buttons};
 use storescope_bytes::decode::num::long_of;
 use storescope_language::{Language, keys, numbers};
+use storescope_model::evidence::aliases::is_name_alias;
 use storescope_model::facts;
 use storescope_view::navigation::course::CourseRoute;
 use storescope_view::navigation::route::{Navigation, Route, View};
@@ -98,6 +99,9 @@ fn render_course_tabs(course: &CourseRoute, language: Language, link: &Scope<App
 fn render_store_name(loaded: &LoadedStore, language: Language) -> Html {
     let name = match loaded.summary.name.as_str() {
         "" => language.text(keys::HEADER_LOOSE),
+        name if loaded.summary.capsule.is_some() && is_name_alias(name) => {
+            language.text(keys::HEADER_REDACTED)
+        }
         name => name,
     };
     let files = language.plain(keys::HEADER_FILES, &facts! { n = loaded.summary.files });

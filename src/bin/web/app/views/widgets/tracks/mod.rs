@@ -292,6 +292,7 @@ impl TracksView {
             log,
             window: props.window,
             records: self.picture_records.as_deref(),
+            lacks_files: !props.loaded.has_file_contents(),
             chosen: chosen.filter(|_| is_in_log),
             filter: controls.map(|controls| &controls.filter),
             expanded: self.expanded,
