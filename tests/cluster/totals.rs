@@ -5,6 +5,10 @@ use crate::support::incidents::incident;
 use crate::support::scratch::stdout;
 use crate::support::texts::shows;
 use std::fs;
+use storescope_engine::Analysis;
+use storescope_language::Language;
+use storescope_model::broker::RecoveryOptions;
+use storescope_view::compare::replicas;
 
 /// 46 acknowledged records were on no disk, and no file showed that.
 #[test]
@@ -109,4 +113,23 @@ fn the_consumers_are_stopped_by_one_step() {
     fs::write(cluster.path("s/store/config/consumerOffset.json"), "").unwrap();
     let said = printed(&cluster.run("replicas"));
     assert_eq!(said.matches("Stop the consumers").count(), 1, "{said}");
+}
+
+#[test]
+fn the_table_lists_the_logs_of_user_topics_first() {
+    let cluster = Cluster::with_nodes("kafka-all-short", "n1 n2 n3");
+    let nodes = ["n1", "n2", "n3"].map(|name| {
+        let node = Analysis::open(cluster.path(name), &RecoveryOptions::default());
+        (name.to_owned(), node.unwrap())
+    });
+    let mut comparison = Analysis::compare_replicas(&nodes, &mut drop).unwrap();
+    let mut internal = comparison.differing_logs().next().unwrap().clone();
+    (internal.name, internal.repair.is_internal) = ("__consumer_offsets-49".to_owned(), true);
+    comparison.logs.insert(0, internal);
+    let (_, rows) = replicas::table(&comparison, Language::English);
+    let are_internal = Vec::from_iter(rows.iter().map(|row| row[0].starts_with("__")));
+    assert!(
+        are_internal.is_sorted() && are_internal.first() < are_internal.last(),
+        "{rows:?}"
+    );
 }

@@ -7,6 +7,7 @@
 //! | `error` | Lists the reasons why a request fails. |
 //! | `losses` | Lists and exports the lost messages, as it is or after the repair. |
 //! | `session` | Holds the state of the open store, and answers questions about it. |
+//! | `messages` | Saves messages with their bodies: an export, or the rows of a list. |
 //! | `browse` | Answers the browsing queries, and resumes message searches. |
 //! | `verify` | Reads the unused space of the files after a provisional result. |
 //!
@@ -16,6 +17,7 @@
 mod browse;
 mod error;
 mod losses;
+mod messages;
 mod session;
 mod verify;
 
@@ -29,6 +31,7 @@ use crate::cluster::nodes;
 use crate::lab::faults;
 use crate::planner::assessment::AssessmentScope;
 use crate::{Analysis, input, operations};
+use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};
 use storescope_bytes::decode::num::u64_of;
 use storescope_bytes::store::Store;
 use storescope_model::contents::consumer_offsets::ConsumerOffsets;
@@ -37,6 +40,7 @@ use storescope_model::edit;
 use storescope_model::facts;
 use storescope_model::result::losses::LossCount;
 use storescope_model::{Finding, Outcome, Progress, Severity, ids};
+use storescope_view::capsule;
 use storescope_view::course::essay::Section;
 use storescope_view::course::figure::Figure;
 use storescope_view::course::scene::Scene;
@@ -286,10 +290,23 @@ impl<H: WorkerHost> RequestHandler<H> {
                 let answer = compare_nodes_quickly_in(files, &options, &gone, &mut report_progress);
                 Answer::QuickReplicas(answer.map(|(nodes, is_quick)| (Box::new(nodes), is_quick)))
             }
-            Question::ClusterReport {
-                comparison,
-                options,
-            } => Answer::Report(cluster_report(*comparison, &options)),
+            Question::ClusterReport { cluster, options } => {
+                Answer::Report(cluster_report(*cluster, &options))
+            }
+            Question::ClusterCapsule {
+                cluster,
+                with_names,
+                page,
+            } => {
+                let file = download.insert(H::File::default());
+                let written = capsule::cluster::write(*cluster, with_names, page.as_deref(), file);
+                Answer::Capsule(written.map(|()| (session::PENDING_URL, None)))
+            }
+            Question::ClusterLink(cluster) => {
+                let (with_names, mut zip) = (false, Vec::new());
+                let written = capsule::cluster::write(*cluster, with_names, None, &mut zip);
+                Answer::Link(written.map(|()| BASE64_URL_SAFE_NO_PAD.encode(zip)))
+            }
             Question::Figure { section, state } => Answer::Figure(figure(&section, &state)),
             Question::RepairedStartup => {
                 let startup = self.send_repaired_outcome(&mut report_progress);
@@ -401,16 +418,18 @@ impl<H: WorkerHost> RequestHandler<H> {
         let files = self.input_files()?;
         let (mut opened, cache, summaries) =
             input::SUPPORTED.open_with_read_cache(files, options, &mut *progress)?;
-        let (edited, loss_baseline) = apply_edits(&opened.store, options)?;
-        let input = std::mem::replace(&mut opened.store, edited);
+        let edited = apply_edits(&opened.store, options)?;
+        let input = std::mem::replace(&mut opened.store, edited.store);
         opened.findings.extend(edit_findings(options));
         opened.report_unfinished_repair();
         self.send(&Response::Opened(Box::new(store_summary(
-            summaries, &opened,
+            summaries,
+            &opened,
+            edited.ineffective,
         ))));
         let mut analysis = Analysis::new(opened, options, AssessmentScope::default());
-        if let Some(baseline) = loss_baseline {
-            analysis = analysis.with_unedited_store(baseline);
+        if !options.has_no_store_edits() {
+            analysis = analysis.with_unedited_store(edited.held);
         }
         Ok(StoreSession::new(input, analysis, cache))
     }
@@ -525,23 +544,18 @@ fn figure(section: &str, state: &str) -> Result<Box<Figure>, String> {
     figure.map(Box::new).map_err(|error| error.to_string())
 }
 
-/// Applies the user's edits, and then the simulated writes and faults. Returns the resulting store
-/// and, if anything was applied, the store that its losses are counted against.
+/// Applies the user's edits, and then the simulated writes and faults.
 fn apply_edits(
     input: &Store,
     options: &RecoveryOptions,
-) -> Result<(Store, Option<Store>), WorkerError> {
+) -> Result<faults::FaultInjectionResult, WorkerError> {
     let edited = edit::apply(input, &options.edits)?;
-    let after_actions = faults::apply_actions(&edited, options, &options.actions)?;
-    let loss_baseline = if options.has_no_store_edits() {
-        None
-    } else if options.actions.is_empty() {
-        Some(input.clone())
-    } else {
-        // Simulated writes can be lost too, so the baseline includes them.
-        Some(after_actions.held)
-    };
-    Ok((after_actions.store, loss_baseline))
+    let mut result = faults::apply_actions(&edited, options, &options.actions)?;
+    // Without any action, the losses include those of the edits.
+    if options.actions.is_empty() {
+        result.held = input.clone();
+    }
+    Ok(result)
 }
 
 /// Returns the findings that mark a store as edited, so that an exported report mentions the edits.
@@ -571,19 +585,27 @@ fn is_export(question: &Question) -> bool {
             | Question::ReportWithFigures { .. }
             | Question::Capsule { .. }
             | Question::Link
-            | Question::Messages(_)
+            | Question::Messages { .. }
+            | Question::RowLines(_)
             | Question::Script { .. }
             | Question::Archive { .. }
             | Question::LossLines { .. }
     )
 }
 
-fn store_summary(summaries: Vec<input::NamedFile>, opened: &OpenedStore) -> StoreSummary {
+fn store_summary(
+    summaries: Vec<input::NamedFile>,
+    opened: &OpenedStore,
+    ineffective_actions: Vec<usize>,
+) -> StoreSummary {
     let directories = opened.store.directories.iter();
     let directories = Vec::from_iter(directories.map(|(path, _)| path.name()));
     let summaries = summary_files(summaries, opened).into_iter();
     StoreSummary {
         node_summaries: summaries.map(|(name, _)| name).collect(),
+        saved_cluster: (opened.stores.is_empty())
+            .then(|| capsule::cluster::open(&opened.store))
+            .flatten(),
         name: match directories.is_empty() {
             true => opened.store.name().to_owned(),
             false => directories.join(", "),
@@ -592,6 +614,7 @@ fn store_summary(summaries: Vec<input::NamedFile>, opened: &OpenedStore) -> Stor
         bytes: opened.store.bytes(),
         findings: opened.findings.clone(),
         stores: opened.stores.clone(),
+        ineffective_actions,
         conf: opened.conf.clone(),
         lesson: opened.lesson.clone(),
         explained_log: opened.explained_log.clone(),

@@ -5,6 +5,7 @@ use super::error::WorkerError;
 use super::losses::{LossList, count_user_losses};
 use super::verify::TrailingZerosCheckProgress;
 use crate::analysis::compare_scenario;
+use crate::input::last_startup::check_last_startup;
 use crate::lab;
 use crate::planner;
 use crate::planner::assessment::AssessmentScope;
@@ -18,7 +19,6 @@ use storescope_bytes::store::as_tar::write_tar;
 use storescope_bytes::store::cache::Cache;
 use storescope_bytes::store::{ReadError, Store};
 use storescope_language::{Language, Sentence};
-use storescope_model::broker::salvage::{ExportSelection, ExportSummary};
 use storescope_model::broker::{BrokerModel, RecoveryOptions, RecoveryResult};
 use storescope_model::contents::InspectedBytes;
 use storescope_model::contents::loss_table::LossTable;
@@ -29,7 +29,6 @@ use storescope_model::replay::trace::StoreSnapshotPoint;
 use storescope_model::result::losses::LossCount;
 use storescope_model::result::outcome::StageName;
 use storescope_model::result::plan::{ExpectedPlanResult, Plan};
-use storescope_model::server_log::compare_server_log;
 use storescope_model::what_if::{OutcomeSummary, WhatIf};
 use storescope_model::{Finding, Location, Outcome, Progress};
 use storescope_view::browse::file_rows;
@@ -72,7 +71,7 @@ pub(crate) struct StoreSession {
 /// timeline cannot show more than one per pixel.
 const MAX_SUB_STEPS: u32 = 1000;
 /// The URL of a download in an answer. The page fills it in when it receives the file.
-const PENDING_URL: String = String::new();
+pub(super) const PENDING_URL: String = String::new();
 
 impl StoreSession {
     /// Creates the session of a store that has not been recovered yet.
@@ -338,6 +337,10 @@ impl StoreSession {
                     .and_then(|lost| self.analysis.slice_totals(lost, &slice, progress)),
             ),
             Question::AtRisk { place } => Answer::AtRisk(self.power_loss_risk(&place)),
+            Question::Extents => {
+                let (store, map) = (self.analysis.store(), &self.outcome()?.map);
+                Answer::Extents(self.broker().extents_on_disk(store, map))
+            }
             Question::Check => Answer::Check(self.analysis.findings_about_files(progress)?.into()),
             Question::Positions => self.resume_offsets(progress),
             Question::OwnLog { pasted } => self.check_server_log(pasted.as_ref())?,
@@ -358,6 +361,7 @@ impl StoreSession {
                     let list = list.map_err(|error| ReadError::of_file(&name, error.to_string()));
                     answer_about_losses(list, *question, download, progress)?
                 }
+                Question::Messages { .. } => self.answer(*question, now_ms, download, progress)?,
                 other => (self.repaired(progress)?).answer(other, now_ms, download, progress)?,
             },
             Question::StepsOf { file } => {
@@ -405,9 +409,14 @@ impl StoreSession {
                     self.export_capsule(with_names, page.as_deref(), now_ms, zip, progress)
                 }))
             }
-            Question::Messages(selection) => Answer::Messages(write_download(download, |out| {
-                let summary = self.export_messages(&selection, out, progress)?;
-                Ok((PENDING_URL, summary))
+            Question::Messages { export, earlier } => {
+                Answer::Messages(write_download(download, |out| {
+                    let summary = self.export_messages(&export, &earlier, out, progress)?;
+                    Ok((PENDING_URL, summary))
+                }))
+            }
+            Question::RowLines(filter) => Answer::Messages(write_download(download, |out| {
+                Ok((PENDING_URL, self.save_rows(&filter, out, progress)?))
             })),
             Question::Link => {
                 Answer::Link(for_page(self.export_capsule_for_link(now_ms, progress)))
@@ -461,8 +470,7 @@ impl StoreSession {
     fn check_server_log(&self, pasted: Option<&String>) -> Result<Answer, WorkerError> {
         let outcome = self.outcome()?;
         let log = pasted.or(self.analysis.opened().own_log.as_ref());
-        let comparison = log
-            .map(|log| compare_server_log(outcome, self.broker().past_data_loss_log_lines(), log));
+        let comparison = log.map(|log| check_last_startup(self.broker(), outcome, log));
         Ok(Answer::OwnLog(comparison.map(Box::new)))
     }
 
@@ -555,8 +563,8 @@ impl StoreSession {
         // The browser does not reveal the store's path on disk, so the repair script is generated
         // without a path.
         let location = None;
-        let store = self.analysis.store();
-        let layout = operations::copy_layout(store, self.analysis.options(), plan, location)?;
+        let outcome = &self.analysis.startup(progress)?.outcome;
+        let layout = self.analysis.script_layout(plan, outcome, location)?;
         let script =
             script::script_for_layout(plan, unrepaired, location, &layout, language, progress)?
                 .with_notice(self.edited_notice(language));
@@ -591,25 +599,6 @@ impl StoreSession {
         };
         let table = repaired.user_losses.insert(table);
         Ok(LossList::of_users(&repaired.analysis, table))
-    }
-
-    /// Writes the selected messages as JSON Lines. They are read from the files as they were before
-    /// any edit.
-    fn export_messages(
-        &mut self,
-        selection: &ExportSelection,
-        lines: &mut impl Write,
-        progress: &mut dyn FnMut(Progress),
-    ) -> Result<ExportSummary, WorkerError> {
-        let mut written = Ok(());
-        let write = &mut |line: &str| {
-            if written.is_ok() {
-                written = writeln!(lines, "{line}");
-            }
-        };
-        let summary = self.analysis.export(selection, write, progress);
-        written?;
-        Ok(summary?)
     }
 
     fn export_edited_store_as_tar(

@@ -3,7 +3,8 @@
 use storescope_language::{Language, keys};
 use storescope_model::contents::replicas::{ComparedLog, ReplicaComparison, ReplicaFix};
 
-/// Returns the column headings and one row for each copy of each log that differs.
+/// Returns the column headings and one row for each copy of each log that differs. The logs of
+/// user topics come first.
 pub fn table(
     comparison: &ReplicaComparison,
     language: Language,
@@ -15,7 +16,9 @@ pub fn table(
             .unwrap_or(column)
     });
     let mut rows = Vec::new();
-    for log in comparison.differing_logs() {
+    let mut logs = Vec::from_iter(comparison.differing_logs());
+    logs.sort_by_key(|log| log.repair.is_internal);
+    for log in logs {
         rows.extend(
             (0..log.nodes.len()).filter_map(|node| table_row(comparison, log, node, language)),
         );

@@ -1,6 +1,7 @@
 //! The requests that the page sends to a worker, and the responses that it receives.
 
 use super::{Answer, OutcomeChunk, Question};
+use crate::cluster::shared::SharedCluster;
 use crate::course::lesson::Lesson;
 use crate::results::overview::Overview;
 use serde::{Deserialize, Serialize};
@@ -178,6 +179,12 @@ pub struct StoreSummary {
     /// The paths of the nodes' summary files in the input.
     #[serde(default)]
     pub node_summaries: Vec<String>,
+    /// The indexes of the Lab's actions that changed nothing.
+    #[serde(default)]
+    pub ineffective_actions: Vec<usize>,
+    /// The result in the capsule of a cluster, or why that cannot be opened.
+    #[serde(default)]
+    pub saved_cluster: Option<Result<SharedCluster, String>>,
 }
 
 /// What the page shows about an opened capsule (a saved analysis).

@@ -1,5 +1,7 @@
 //! The questions that views ask about the open store, and their answers.
 
+use crate::browse::message_export::MessageExport;
+use crate::cluster::shared::SharedCluster;
 use crate::compare::side_by_side::RecoveryComparison;
 use crate::report::loss_export::ExportFormat;
 use crate::report::script::Script;
@@ -10,7 +12,7 @@ use std::collections::BTreeSet;
 use storescope_bytes::store::find::SearchResult;
 use storescope_bytes::store::{ReadError, StorePath};
 use storescope_language::Language;
-use storescope_model::broker::salvage::{ExportSelection, ExportSummary};
+use storescope_model::broker::salvage::ExportSummary;
 use storescope_model::broker::{LogRecordSpan, RecoveryOptions};
 use storescope_model::contents::InspectedBytes;
 use storescope_model::contents::consumer_offsets::ConsumerOffsets;
@@ -26,7 +28,7 @@ use storescope_model::contents::rows::{
 };
 use storescope_model::edit::Edit;
 use storescope_model::lab_action::PowerLossRisk;
-use storescope_model::replay::map::LaneKind;
+use storescope_model::replay::map::{DiskExtents, LaneKind};
 use storescope_model::replay::sub_steps::{SubStepRange, SubSteps};
 use storescope_model::replay::trace::StoreSnapshotPoint;
 use storescope_model::result::check_report::CheckReport;
@@ -64,6 +66,8 @@ pub enum Question {
     SliceTotals(LogSlice),
     /// Returns what a power failure may lose from `place` onwards.
     AtRisk { place: Location },
+    /// Measures how far the files are written.
+    Extents,
     /// Checks the entire store for damage, and reports progress with
     /// [`super::Response::Answering`].
     Check,
@@ -132,16 +136,31 @@ pub enum Question {
     },
     /// Exports a redacted copy of the analysis in base64, for use in a URL.
     Link,
-    /// Exports the selected intact messages as a JSON Lines file.
-    Messages(Box<ExportSelection>),
+    /// Exports intact messages as a JSON Lines file, apart from those of the `earlier` exports.
+    /// Each export names its own state of the store.
+    Messages {
+        export: MessageExport,
+        earlier: Vec<MessageExport>,
+    },
+    /// Saves every row that [`Self::Find`] finds, in the same format. The answer is
+    /// [`Answer::Messages`].
+    RowLines(Box<Filter>),
     /// Compares the logs of all nodes in the input, under the version and the startup time of these
     /// options. The nodes with these IDs will never return.
     Cluster(Box<RecoveryOptions>, BTreeSet<String>),
     /// Like [`Self::Report`], for all nodes of a comparison.
     ClusterReport {
-        comparison: Box<ReplicaComparison>,
+        cluster: Box<SharedCluster>,
         options: ReportOptions,
     },
+    /// Like [`Self::Capsule`], for all nodes of a comparison.
+    ClusterCapsule {
+        cluster: Box<SharedCluster>,
+        with_names: bool,
+        page: Option<String>,
+    },
+    /// Like [`Self::Link`], for all nodes of a comparison.
+    ClusterLink(Box<SharedCluster>),
     /// Continues the search for messages that match `filter`, and reads about `budget` more bytes
     /// of the log.
     Find { filter: Box<Filter>, budget: u64 },
@@ -233,11 +252,14 @@ impl Question {
             Self::Records { .. }
             | Self::LogTimes(_)
             | Self::AtRisk { .. }
+            | Self::Extents
             | Self::Check
             | Self::OtherNode { .. }
             | Self::Cluster(..)
             | Self::QuickCluster(..)
             | Self::ClusterReport { .. }
+            | Self::ClusterCapsule { .. }
+            | Self::ClusterLink(_)
             | Self::Figure { .. }
             | Self::WhatIf(_)
             | Self::Courses
@@ -265,7 +287,8 @@ impl Question {
             | Self::Script { .. }
             | Self::Archive { .. }
             | Self::Capsule { .. }
-            | Self::Messages(_)
+            | Self::Messages { .. }
+            | Self::RowLines(_)
             | Self::Link => StoreSnapshotPoint::AfterReput,
             // These questions repeat the startup or its loss analysis. Only the worker that ran the
             // recovery has the necessary state.
@@ -307,6 +330,7 @@ pub enum Answer {
     Look(Result<InspectedBytes, ReadError>),
     Records(Result<Vec<LogRecordSpan>, ReadError>),
     AtRisk(Result<PowerLossRisk, ReadError>),
+    Extents(Result<DiskExtents, ReadError>),
     Check(Box<CheckReport>),
     Positions(Result<Box<ConsumerOffsets>, String>),
     OtherNode(Result<Box<NodePairComparison>, Explanation>),

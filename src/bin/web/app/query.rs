@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use storescope_bytes::store::find::SearchResult;
 use storescope_bytes::store::{ReadError, StorePath};
 use storescope_language::Language;
-use storescope_model::broker::salvage::{ExportSelection, ExportSummary};
+use storescope_model::broker::salvage::ExportSummary;
 use storescope_model::broker::{LogRecordSpan, RecoveryOptions};
 use storescope_model::contents::InspectedBytes;
 use storescope_model::contents::consumer_offsets::ConsumerOffsets;
@@ -23,7 +23,7 @@ use storescope_model::contents::rows::{
 };
 use storescope_model::edit::Edit;
 use storescope_model::lab_action::PowerLossRisk;
-use storescope_model::replay::map::LaneKind;
+use storescope_model::replay::map::{DiskExtents, LaneKind};
 use storescope_model::replay::sub_steps::{SubStepRange, SubSteps};
 use storescope_model::replay::trace::StoreSnapshotPoint;
 use storescope_model::result::check_report::CheckReport;
@@ -32,6 +32,8 @@ use storescope_model::server_log::ServerLogCheck;
 use storescope_model::versions::matrix::TestedRelease;
 use storescope_model::what_if::{OutcomeSummary, WhatIf};
 use storescope_model::{Location, Step};
+use storescope_view::browse::message_export::MessageExport;
+use storescope_view::cluster::shared::SharedCluster;
 use storescope_view::compare::side_by_side::RecoveryComparison;
 use storescope_view::course;
 use storescope_view::protocol::{Answer, Question, SearchProgress};
@@ -118,6 +120,7 @@ queries! {
         => Answer::Records(Result<Vec<LogRecordSpan>, ReadError>);
     AtRisk { location: Location } = Question::AtRisk { place: location }
         => Answer::AtRisk(Result<PowerLossRisk, ReadError>);
+    MeasureFiles = Question::Extents => Answer::Extents(Result<DiskExtents, ReadError>);
     SearchBytes { location: Location, needle: Vec<u8>, budget: u64 } = Question::Seek { place: location, needle, budget }
         => Answer::Seek(Result<SearchResult, ReadError>);
 
@@ -182,9 +185,14 @@ queries! {
         => Answer::Beside(Result<Box<RecoveryComparison>, String>);
     CompareNode { ours: Box<ConsumerOffsets>, options: RecoveryOptions } = Question::OtherNode { ours, asked: options }
         => Answer::OtherNode(Result<Box<NodePairComparison>, Explanation>);
-    ExportClusterReport { comparison: Box<ReplicaComparison>, options: ReportOptions }
-        = Question::ClusterReport { comparison, options }
+    ExportClusterReport { cluster: Box<SharedCluster>, options: ReportOptions }
+        = Question::ClusterReport { cluster, options }
         => Answer::Report(String);
+    ExportClusterCapsule { cluster: Box<SharedCluster>, with_names: bool, page: Option<String> }
+        = Question::ClusterCapsule { cluster, with_names, page }
+        => Answer::Capsule(Result<(String, Option<String>), String>);
+    ExportClusterLink { cluster: Box<SharedCluster> } = Question::ClusterLink(cluster)
+        => Answer::Link(Result<String, String>);
     CompareReplicas { options: Box<RecoveryOptions>, gone: BTreeSet<String> } = Question::Cluster(options, gone)
         => Answer::Replicas(Result<Box<ReplicaComparison>, Explanation>);
     Plans { is_about_to_start: bool } = if is_about_to_start { Question::PlansNow } else { Question::Plans }
@@ -211,7 +219,9 @@ queries! {
         => Answer::Capsule(Result<(String, Option<String>), String>);
     ExportLink = Question::Link
         => Answer::Link(Result<String, String>);
-    ExportMessages { selection: ExportSelection } = Question::Messages(Box::new(selection))
+    ExportMessages { export: MessageExport, earlier: Vec<MessageExport> } = Question::Messages { export, earlier }
+        => Answer::Messages(Result<(String, ExportSummary), String>);
+    SaveRows { filter: Box<Filter> } = Question::RowLines(filter)
         => Answer::Messages(Result<(String, ExportSummary), String>);
     ExportLosses { filter: Box<LossFilter>, format: ExportFormat } = Question::LossLines { filter, lines: format }
         => Answer::LossLines(Result<String, String>);

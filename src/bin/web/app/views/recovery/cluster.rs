@@ -7,21 +7,17 @@ use super::super::widgets::width_observer::use_width;
 use super::super::{ViewProps, sentence};
 use super::problems::Problems;
 use super::question::Question;
+use super::replica_table::ReplicaTable;
 use super::{assumptions, steps, verdict};
 use crate::app::cluster::Cluster;
 use crate::app::state::PtrEqRc;
 use storescope_language::{Language, keys};
 use storescope_model::contents::replicas::ReplicaComparison;
-use storescope_model::facts;
 use storescope_model::result::advice::AdvisedAction;
-use storescope_view::compare::replicas;
 use storescope_view::diagram;
 use storescope_view::navigation::route::{Navigation, Route};
 use storescope_view::summary::{DescribedStep, Summary};
 use yew::prelude::*;
-
-/// The maximum number of rows in the table. The `storescope replicas` command prints them all.
-const MAX_ROWS: usize = 60;
 
 /// Shows all nodes. Returns `None` if one is chosen, or if they cannot be compared.
 pub(super) fn render_all_nodes(view: &ViewProps) -> Option<Html> {
@@ -114,8 +110,7 @@ impl ClusterProps {
             copy: view.copy.clone(),
             write_up: steps::render_way_to_report(view),
             version: cluster
-                .invocation
-                .is_none()
+                .can_compare_again()
                 .then(|| assumptions::render_version(view, false)),
             startup_time: assumptions::render_chosen_time(view),
             way_back: view
@@ -151,7 +146,7 @@ pub fn ClusterRecovery(props: &ClusterProps) -> Html {
                     { props.version.clone() }
                     { props.startup_time.clone() }
                     { assumptions::render_cluster_answers(&props.route, language, &props.on_navigate) }
-                    if comparison.absent_nodes.is_empty() && comparison.unnamed_absent_nodes == 0 && props.cluster.answers.gone.is_empty() {
+                    if comparison.absent_nodes.is_empty() && comparison.unnamed_absent_nodes == 0 && comparison.gone.ids.is_empty() {
                         <span class="quiet">{ language.text(keys::ASSUMES_NODES) }</span>
                     }
                 </div>
@@ -165,7 +160,7 @@ pub fn ClusterRecovery(props: &ClusterProps) -> Html {
                             { render_diagram("replica-map", drawing, DiagramInteraction::default(), html! {}) }
                         }
                     </div>
-                    { render_replica_table(comparison, language) }
+                    <ReplicaTable comparison={comparison.clone()} {language} />
                     { render_node_buttons(props) }
                 </section>
             </div>
@@ -201,7 +196,7 @@ fn render_steps(summary: &Summary, props: &ClusterProps) -> Html {
         route: &props.route,
         language,
         on_navigate: &props.on_navigate,
-        can_analyse_again: props.cluster.invocation.is_none(),
+        can_analyse_again: props.cluster.can_compare_again(),
     };
     html! {
         <>
@@ -210,35 +205,5 @@ fn render_steps(summary: &Summary, props: &ClusterProps) -> Html {
             { steps::render_conditions(&summary.conditions) }
             { props.write_up.clone() }
         </>
-    }
-}
-
-/// Renders the first `MAX_ROWS` rows of the comparison, if it has any, and the number of the rest.
-fn render_replica_table(comparison: &ReplicaComparison, language: Language) -> Html {
-    let (headings, rows) = replicas::table(comparison, language);
-    if rows.is_empty() {
-        return html! {};
-    }
-    let hidden_count = rows.len().saturating_sub(MAX_ROWS);
-    let heading_cells = headings
-        .iter()
-        .map(|heading| html! { <th scope="col">{ *heading }</th> });
-    let table_rows = rows.iter().take(MAX_ROWS).map(|row| {
-        let cells = row.iter().map(|cell| html! { <td>{ cell }</td> });
-        html! { <tr>{ for cells }</tr> }
-    });
-    html! {
-        <details id="copies">
-            <summary>{ language.text(keys::CLUSTER_TABLE) }</summary>
-            <div class="copy-table" tabindex="0" role="group" aria-labelledby="verdict">
-                <table id="replica-table">
-                    <thead><tr>{ for heading_cells }</tr></thead>
-                    <tbody>{ for table_rows }</tbody>
-                </table>
-                if hidden_count > 0 {
-                    <p>{ language.plain(keys::REPLICAS_MORE_ROWS, &facts! { n = hidden_count }) }</p>
-                }
-            </div>
-        </details>
     }
 }

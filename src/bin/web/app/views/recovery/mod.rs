@@ -4,12 +4,14 @@
 mod assumptions;
 mod check;
 pub mod cluster;
+mod export_button;
 mod findings;
 mod manual_edits;
 pub mod plans;
 mod problems;
 mod question;
 mod remaining_losses;
+mod replica_table;
 mod script_button;
 mod server_log;
 mod skipped_check;
@@ -165,9 +167,9 @@ fn render_links(view: &ViewProps) -> Html {
     html! {
         <nav class="result-links" aria-label={text(keys::NAV_LABEL)}>
             if view.loaded.has_view(View::Plans) {
-                { render_link(view, View::Plans, text(keys::RESULT_TO_PLANS)) }
+                { render_link(view, View::Plans, text(keys::NAV_PLANS)) }
             }
-            { render_link(view, View::Check, text(keys::RESULT_TO_CHECK)) }
+            { render_link(view, View::Check, text(keys::NAV_CHECK)) }
         </nav>
     }
 }
