@@ -383,3 +383,12 @@ fn a_topic_is_created_again_with_the_queues_of_which_only_offsets_are_left() {
     fs::remove_dir_all(store.store.join("consumequeue/Orders/3")).unwrap();
     assert_eq!(command(&store), complete);
 }
+
+#[test]
+fn timed_messages_that_expire_in_the_downtime_are_no_cost_of_the_damage() {
+    let thirteen_days_later = "--at 2027-01-08T00:00Z";
+    let store = Scratch::unpack("incidents/rocketmq-5.3.3-page-zeroed").with(thirteen_days_later);
+    let text = screen(&store);
+    assert!(text.contains("or 9 after the repair"), "{text}");
+    assert!(text.contains("or 365 after the repair"), "{text}");
+}

@@ -1,7 +1,7 @@
 //! Joins the problems of several startups into those of the store, and gives each its remedies.
 
 use super::faults::is_same_fault;
-use super::findings::identity;
+use super::findings::{expires_timers, identity};
 use super::intended::is_intended;
 use super::join::{attach, position_of};
 use super::repaired::RepairedScopes;
@@ -254,8 +254,9 @@ impl Combination<'_> {
     fn add_remaining(&mut self, remaining: Vec<Problem>) -> Vec<Problem> {
         let mut side_effects = Vec::new();
         for mut problem in remaining {
-            // A failed startup hides any problem, and a truncation hides later damage.
+            // A failed startup hides any problem, and a truncation hides later damage and timers.
             let was_hidden = !self.outcome.end.is_loaded()
+                || problem.findings.first().is_some_and(expires_timers)
                 || problem.is_log_fault()
                 || problem.cause.kind == CauseKind::Failure;
             let is_price_of_hidden_crash = was_hidden && problem.origin == Origin::Crash;

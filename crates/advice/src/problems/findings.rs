@@ -35,6 +35,12 @@ pub(crate) fn origin_of(finding: &Finding) -> Origin {
     }
 }
 
+/// Returns true if timed messages are lost because the broker was down for too long. Neither damage
+/// nor a repair is their cause.
+pub(super) fn expires_timers(finding: &Finding) -> bool {
+    finding.is(FindingRole::SkipsTimers) && finding.facts.contains_key("expired")
+}
+
 /// Returns the most specific part of the store that a finding is about.
 fn scope_of(outcome: &Outcome, finding: &Finding) -> Scope {
     if origin_of(finding) == Origin::Crash {

@@ -1,7 +1,7 @@
 //! Joins each finding with the problem whose scope it overlaps.
 
 use super::damaged_bytes::DamagedBytes;
-use super::findings::{identity, problem_of};
+use super::findings::{expires_timers, identity, problem_of};
 use storescope_bytes::store::StorePath;
 use storescope_model::effect::{Cure, When};
 use storescope_model::finding::FindingRole;
@@ -138,6 +138,7 @@ fn find_cause(
     } else if finding.is(FindingRole::SkipsTimers) && ids::subject(&finding.id).is_none() {
         // The timer loses the messages that a truncation removes from the commit log.
         fault(&|it| it.cause.kind.truncates() && it.lost_as_it_is() > Some(0))
+            .filter(|_| !expires_timers(finding))
     } else if finding.is(FindingRole::MissesDeliveredCopy) {
         fault(&|it| {
             let mut topics = it.as_it_is.iter().flat_map(|cost| cost.topics.keys());
