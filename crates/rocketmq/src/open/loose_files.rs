@@ -64,6 +64,7 @@ pub(crate) fn place_files_beside_folders(store: &mut Store) -> Vec<Finding> {
 /// Moves each selected file that has no role in the store to where it belongs, unless that path is
 /// taken. Returns findings about unreadable files and about queue files that cannot be placed.
 fn place_files(store: &mut Store, is_selected: impl Fn(&StorePath) -> bool) -> Vec<Finding> {
+    restore_folder_names(store);
     let (mut files, mut findings) = identify_loose_files(store, is_selected);
     files.sort_by_cached_key(|loose| placement_order(&loose.kind, &loose.path));
     let lacks_queue_folders = !store.is_dir(&layout::consume_queue_dir());
@@ -91,6 +92,29 @@ fn place_files(store: &mut Store, is_selected: impl Fn(&StorePath) -> bool) -> V
         }
     }
     findings
+}
+
+/// Gives folders such as `ConsumeQueue` or `commitlog (1)` the broker's names, unless those are
+/// taken.
+fn restore_folder_names(store: &mut Store) {
+    for entry in store.list(&StorePath::new("")).unwrap_or_default() {
+        let name = entry.name.to_ascii_lowercase();
+        let usual = match name.split(" (").next() {
+            Some("commitlog") => layout::commit_log_dir(),
+            Some("consumequeue") => layout::consume_queue_dir(),
+            Some("index" | "indexfile") => layout::index_dir(),
+            Some("config") => layout::config_dir(),
+            _ => continue,
+        };
+        let folder = StorePath::new(&entry.name);
+        if store.is_dir(&folder) && !store.is_dir(&usual) {
+            let content = store.rooted_at(&folder);
+            for (path, file) in content.files() {
+                store.remove(&folder.join(path.as_str()));
+                store.insert(usual.join(path.as_str()), file.clone());
+            }
+        }
+    }
 }
 
 /// A recognised file that is not where the broker would look for it.

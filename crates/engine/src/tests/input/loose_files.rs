@@ -144,3 +144,21 @@ fn the_inventory_lists_what_is_provided_missing_and_not_recognised() {
     assert_eq!(states(&inventory, KindState::Missing).len(), 5);
     assert_eq!(inventory.unrecognised, [StorePath::new("notes")]);
 }
+
+#[test]
+fn folders_are_recognised_under_the_names_that_people_and_browsers_give_them() {
+    let whole = written_files(case("crash-intact").store());
+    for names in [
+        ["CommitLog", "ConsumeQueue", "IndexFile"],
+        ["commitlog (1)", "consumequeue (1)", "index (1)"],
+    ] {
+        let renamed = whole.files.iter().map(|(path, bytes)| {
+            let usual = ["commitlog", "consumequeue", "index"];
+            let names = usual.into_iter().zip(names);
+            let rename = |path: String, (usual, name)| path.replacen(usual, name, 1);
+            (names.fold(path.clone(), rename), bytes)
+        });
+        let analysis = crate::Analysis::from_files(input(renamed), &Default::default(), &mut drop);
+        assert!(contents(analysis.unwrap().store()) == contents(&store_of(whole.clone())));
+    }
+}
