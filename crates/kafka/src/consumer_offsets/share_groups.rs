@@ -18,6 +18,7 @@ use crate::release::Release;
 use crate::topics::SHARE_STATE_TOPIC;
 use std::collections::{BTreeMap, BTreeSet};
 use storescope_bytes::decode::java;
+use storescope_bytes::decode::num::pos_of;
 use storescope_bytes::store::{ReadError, Store, StorePath};
 use storescope_model::contents::consumer_offsets::{GroupProgress, MessageSpan, NextDelivery};
 use storescope_model::contents::rows::Explanation;
@@ -197,6 +198,12 @@ fn next_delivery(
         let facts = facts! { offset = start, end = log.end, messages = messages };
         return NextDelivery {
             offset: Some(start),
+            skipped: Some(MessageSpan {
+                from_offset: log.end,
+                messages: pos_of(messages),
+                first_time: None,
+                last_time: None,
+            }),
             ..unknown(reasons::K_SHARE_PAST_END, facts)
         };
     }

@@ -220,6 +220,13 @@ pub struct NextDelivery {
     pub skipped: Option<MessageSpan>,
 }
 
+impl NextDelivery {
+    /// Returns true if the group receives nothing from this queue until an operator acts.
+    pub fn is_blocked(&self) -> bool {
+        blocked::ALL.contains(&self.why.id.as_str())
+    }
+}
+
 /// Consecutive messages of a queue, with the times of the first and the last if they are known.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -249,3 +256,22 @@ pub struct ConsumerOffsetFile {
 pub const MOVED_TO_QUEUE_END: &str = "beyond-to-end";
 /// The reason why a group's next offset is unknown if startup truncates its only commit.
 pub const COMMIT_TRUNCATED: &str = "k-no-position";
+
+/// The reasons for which a group receives nothing.
+pub mod blocked {
+    pub const CIRCLE: &str = "circle";
+    pub const NOT_SERVED: &str = "not-served";
+    pub const K_NOT_SERVED: &str = "k-not-served";
+    pub const K_SET_ASIDE: &str = "k-set-aside";
+    pub const K_SHARE_NO_STATE: &str = "k-share-receives-nothing";
+    pub const K_STOPS: &str = "k-stops";
+
+    pub(super) const ALL: [&str; 6] = [
+        CIRCLE,
+        NOT_SERVED,
+        K_NOT_SERVED,
+        K_SET_ASIDE,
+        K_SHARE_NO_STATE,
+        K_STOPS,
+    ];
+}

@@ -2,13 +2,13 @@
 //! misses, and where each queue ends.
 
 use std::collections::BTreeMap;
-use storescope_bytes::decode::num::{long_len, long_of};
+use storescope_bytes::decode::num::{long_len, long_of, pos_of};
 use storescope_language::{FindingText, Language, Sentence, keys, numbers};
 use storescope_model::contents::consumer_offsets::{
     ConsumerOffsets, GroupProgress, MOVED_TO_QUEUE_END, MessageSpan, QueueEnds,
 };
 use storescope_model::facts;
-use storescope_model::{Fact, Finding, Severity};
+use storescope_model::{Fact, Finding};
 
 /// Returns the consumer offsets as lines for a terminal: findings, source files, groups, and then
 /// queues.
@@ -83,20 +83,6 @@ pub fn incidents(
     (incidents, others)
 }
 
-/// Returns a short label for each group of consumer findings that has a warning or an error. These
-/// need action before consumers connect.
-pub fn serious_incident_labels(
-    consumer_offsets: &ConsumerOffsets,
-    language: Language,
-) -> Vec<String> {
-    let (incidents, _) = incidents(consumer_offsets, language);
-    let is_serious = |finding: &&Finding| finding.severity < Severity::Info;
-    let serious = incidents
-        .iter()
-        .filter(|one| one.findings.iter().any(is_serious));
-    serious.map(|one| one.short_label(language)).collect()
-}
-
 impl ConsumerFindingGroup<'_> {
     /// Returns the title with the affected groups and messages:
     /// `Deleted before it was read (slow, 205 messages)`.
@@ -150,19 +136,22 @@ pub struct GroupTotals<'p> {
 pub fn totals_by_group(consumer_offsets: &ConsumerOffsets) -> Vec<GroupTotals<'_>> {
     let mut groups: BTreeMap<&str, GroupTotals<'_>> = BTreeMap::new();
     for row in &consumer_offsets.groups {
-        let totals = groups.entry(&row.group).or_default();
-        let messages = |span: &Option<MessageSpan>| span.as_ref().map_or(0, |span| span.messages);
-        totals.group = &row.group;
-        totals.again = totals.again.saturating_add(messages(&row.next.again));
-        totals.never = totals.never.saturating_add(messages(&row.next.skipped));
-        totals.waiting = totals.waiting.saturating_add(row.diff.unwrap_or(0).max(0));
+        groups.entry(&row.group).or_default().add(row);
     }
     let mut groups: Vec<GroupTotals<'_>> = groups.into_values().collect();
     groups.sort_by_key(|totals| std::cmp::Reverse((totals.never, totals.again, totals.waiting)));
     groups
 }
 
-impl GroupTotals<'_> {
+impl<'p> GroupTotals<'p> {
+    pub(super) fn add(&mut self, row: &'p GroupProgress) {
+        let messages = |span: Option<MessageSpan>| span.map_or(0, |span| span.messages);
+        self.group = &row.group;
+        self.again = self.again.saturating_add(messages(row.next.again));
+        self.never = self.never.saturating_add(messages(row.next.skipped));
+        self.waiting = self.waiting.saturating_add(row.diff.unwrap_or(0).max(0));
+    }
+
     /// Returns the table cells for the messages that the group receives again, skips, and has yet
     /// to receive. A count that the files cannot determine is not shown as 0.
     pub fn cells(&self, offsets: &ConsumerOffsets, language: Language) -> [String; 3] {
@@ -178,6 +167,7 @@ impl GroupTotals<'_> {
     ) -> [String; 3] {
         let is_undecided = rows.clone().any(|row| row.next.offset.is_none());
         let undecided = is_undecided.then_some(keys::RESULT_UNKNOWN);
+        let lacks_lag = rows.clone().any(|row| row.diff.is_none());
         let skips_new = rows.any(|row| row.next.why.id == MOVED_TO_QUEUE_END);
         let cell = |count: u64, caveat: Option<&'static str>| match caveat {
             None => numbers::grouped(long_of(count)),
@@ -190,7 +180,10 @@ impl GroupTotals<'_> {
                 self.never,
                 skips_new.then_some(keys::POSITIONS_SKIPS_NEW).or(undecided),
             ),
-            numbers::grouped(self.waiting),
+            cell(
+                pos_of(self.waiting),
+                lacks_lag.then_some(keys::RESULT_UNKNOWN),
+            ),
         ]
     }
 }

@@ -17,6 +17,8 @@ use storescope_model::{Fact, Finding};
 /// What a startup means for a group or for one of its queues. The most urgent sorts first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ConsumerState {
+    /// The group receives nothing until an operator acts.
+    Blocked,
     /// The committed offset is higher than the end of the queue.
     PastEnd,
     /// Messages are lost that the group has not consumed.
@@ -41,6 +43,7 @@ impl ConsumerState {
     /// Returns a label of a few words, or nothing for a group that simply resumes.
     pub fn label(self, language: Language) -> &'static str {
         language.text(match self {
+            Self::Blocked => keys::GROUPS_BLOCKED,
             Self::PastEnd => keys::GROUPS_PAST_END,
             Self::Misses => keys::GROUPS_MISSES,
             Self::Skips => keys::GROUPS_SKIPS,
@@ -78,7 +81,9 @@ impl<'o> GroupQueue<'o> {
             low.zip(high).is_some_and(|(low, high)| low < high)
         };
         let had_committed = committed.is_some() || progress.next.why.id == COMMIT_TRUNCATED;
-        let state = if is_lower(progress.broker_offset, committed) {
+        let state = if progress.next.is_blocked() {
+            ConsumerState::Blocked
+        } else if is_lower(progress.broker_offset, committed) {
             ConsumerState::PastEnd
         } else if is_lower(committed, first_before_startup) {
             ConsumerState::Overtaken
@@ -107,6 +112,13 @@ impl<'o> GroupQueue<'o> {
         self.state != ConsumerState::Overtaken && self.progress.kept.is_some_and(|it| it.left <= 0)
     }
 
+    /// Like [`ConsumerGroup::cells`], for this queue alone.
+    pub fn cells(&self, language: Language) -> [String; 3] {
+        let mut totals = GroupTotals::default();
+        totals.add(self.progress);
+        totals.cells_for_rows([self.progress].into_iter(), language)
+    }
+
     /// Returns the name `TOPIC/ID`.
     pub fn name(&self) -> String {
         format!("{}/{}", self.progress.topic, self.progress.queue_id)
@@ -133,6 +145,11 @@ impl ConsumerGroup<'_> {
         !self.is_internal() && self.state != ConsumerState::Overtaken
     }
 
+    /// Returns true if the headline counts the group as affected.
+    pub fn needs_attention(&self) -> bool {
+        self.is_active() && self.state.needs_attention()
+    }
+
     /// Adds up [`GroupQueue::missed`].
     pub fn missed(&self) -> [Option<u64>; 2] {
         [0, 1].map(|plan| self.queues.iter().map(|it| *it.missed.get(plan)?).sum())
@@ -148,6 +165,7 @@ impl ConsumerGroup<'_> {
     pub fn describe(&self, broker: &BrokerUsed, language: Language) -> Sentence {
         let count = |state| self.queues.iter().filter(|it| it.state == state).count();
         let parts = [
+            (keys::GROUPS_SAYS_BLOCKED, count(ConsumerState::Blocked)),
             (keys::GROUPS_SAYS_PAST_END, count(ConsumerState::PastEnd)),
             (keys::GROUPS_SAYS_MISSES, count(ConsumerState::Misses)),
             (keys::GROUPS_SAYS_SKIPS, count(ConsumerState::Skips)),
@@ -224,10 +242,7 @@ pub fn consumer_groups_under_plans<'o>(
 /// Says how many of the active groups need attention.
 pub fn headline(groups: &[ConsumerGroup<'_>], language: Language) -> Sentence {
     let active = groups.iter().filter(|group| group.is_active());
-    let urgent = active
-        .clone()
-        .filter(|it| it.state.needs_attention())
-        .count();
+    let urgent = groups.iter().filter(|it| it.needs_attention()).count();
     let mut queues = active.clone().flat_map(|group| &group.queues);
     let has_broadcast = queues.any(|queue| queue.progress.is_clients_own);
     let active = active.count();

@@ -9,8 +9,8 @@ use super::sentence::render_sentence;
 use super::widgets::form::input_value;
 use super::widgets::grouped_table::{GroupedTable, use_folding};
 use super::widgets::table_screen::{TableScreen, render_folded};
-use crate::app::input;
 use crate::app::state::PtrEqRc;
+use crate::app::{input, query};
 use other_node::NodeComparison;
 use rows::Listing;
 use storescope_language::keys;
@@ -25,13 +25,35 @@ use yew::prelude::*;
 pub fn ConsumerOffsetsView(props: &ViewProps) -> Html {
     let request_offsets = props.request_offsets.clone();
     use_effect_with((), move |()| request_offsets.emit(()));
+    let repaired = use_state(|| None);
+    let is_empty = (props.loaded_consumer_offsets()).is_some_and(|it| it.groups.is_empty());
+    let lacks_startup = is_empty && !props.loaded.outcome.end.is_loaded();
+    let shows_repaired = lacks_startup && props.has_repair() && props.loaded.has_file_contents();
+    let (queries, set_repaired) = (props.queries.after_repair(), repaired.setter());
+    use_effect_with(shows_repaired, move |&is_wanted| {
+        if is_wanted {
+            queries.send(query::Offsets, move |reply| {
+                set_repaired.set(Some(reply.map(|offsets| PtrEqRc(offsets.into()))));
+            });
+        }
+    });
+    let offsets = match shows_repaired {
+        true => &*repaired,
+        false => &props.consumer_offsets,
+    };
     let running = props.language.text(keys::POSITIONS_RUNNING);
     html! {
         <div class="view table-screen" id="positions-view">
-            { match &props.consumer_offsets {
+            { match offsets {
                 None => html! { <p class="waiting" role="status">{ running }</p> },
                 Some(Err(error)) => html! { <p class="waiting problem-inline" role="alert">{ error }</p> },
-                Some(Ok(offsets)) => html! { <Groups offsets={offsets.clone()} view={props.clone()} /> },
+                Some(Ok(_)) if lacks_startup && !shows_repaired => html! {
+                    <div class="waiting">
+                        <h1>{ props.language.text(keys::GROUPS_NO_STARTUP) }</h1>
+                        { panel::render_way_to_steps(props) }
+                    </div>
+                },
+                Some(Ok(offsets)) => html! { <Groups offsets={offsets.clone()} is_repaired={shows_repaired} view={props.clone()} /> },
             } }
         </div>
     }
@@ -40,11 +62,14 @@ pub fn ConsumerOffsetsView(props: &ViewProps) -> Html {
 #[derive(PartialEq, Properties)]
 struct GroupsProps {
     offsets: PtrEqRc<ConsumerOffsets>,
+    /// True if the offsets are those after the repair, because no broker starts without it.
+    is_repaired: bool,
     view: ViewProps,
 }
 
 #[component]
-fn Groups(GroupsProps { offsets, view }: &GroupsProps) -> Html {
+fn Groups(props: &GroupsProps) -> Html {
+    let (offsets, view) = (&props.offsets, &props.view);
     let language = view.language;
     let search = use_state(String::new);
     let plans = view.repair_plans().unwrap_or_default();
@@ -73,9 +98,13 @@ fn Groups(GroupsProps { offsets, view }: &GroupsProps) -> Html {
             text,
         )
     });
+    let lead = match props.is_repaired {
+        true => keys::GROUPS_LEAD_REPAIRED,
+        false => keys::GROUPS_LEAD,
+    };
     let lead = html! {
         <>
-            <p>{ language.text(keys::GROUPS_LEAD) }</p>
+            <p>{ language.text(lead) }</p>
             <input id="positions-filter" type="search" value={(*search).clone()} {oninput}
                    spellcheck="false" placeholder={language.text(keys::POSITIONS_FILTER)}
                    aria-label={language.text(keys::POSITIONS_FILTER)} />

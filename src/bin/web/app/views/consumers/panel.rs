@@ -3,12 +3,13 @@
 use super::rows::{Subject, describe_range};
 use crate::app::views::ViewProps;
 use crate::app::views::sentence::render_sentence;
-use crate::app::views::widgets::finding::{render_finding, render_findings};
+use crate::app::views::widgets::finding::{render_evidence, render_findings};
 use storescope_language::{Language, Sentence, keys};
 use storescope_model::Facts;
 use storescope_model::contents::consumer_offsets::ConsumerOffsets;
 use storescope_model::result::outcome::BrokerUsed;
 use storescope_view::common::broker_terms::key_for_broker;
+use storescope_view::navigation::route::View;
 use storescope_view::results::consumer_offsets::{group_details, queue_details};
 use storescope_view::results::groups::GroupQueue;
 use yew::prelude::*;
@@ -20,11 +21,16 @@ pub fn render_panel(
     view: &ViewProps,
 ) -> Html {
     let (language, broker) = (view.language, &view.loaded.outcome.broker);
+    let needs_steps = match subject {
+        Some(Subject::Group(group)) => group.needs_attention(),
+        Some(Subject::Incident(incident)) => incident.is_serious(),
+        _ => false,
+    };
     let details = subject.map(|subject| match subject {
         Subject::Group(group) => html! {
             <>
                 { render_paragraphs(group.totals.group, [group.describe(broker, language)]) }
-                { for group.findings.iter().map(|finding| render_finding(finding, view)) }
+                { for group.findings.iter().map(|finding| render_evidence(finding, view)) }
             </>
         },
         Subject::GroupQueue(queue) => {
@@ -34,7 +40,7 @@ pub fn render_panel(
         Subject::Incident(incident) => html! {
             <>
                 <h2>{ &incident.title }</h2>
-                { render_findings(incident.findings.iter().copied(), render_finding, view) }
+                { render_findings(incident.findings.iter().copied(), render_evidence, view) }
             </>
         },
         Subject::Queue(ends) => render_paragraphs(
@@ -55,8 +61,19 @@ pub fn render_panel(
     html! {
         <>
             { details }
+            if needs_steps { { render_way_to_steps(view) } }
             if !offsets.sources.is_empty() { <section>{ for files }</section> }
         </>
+    }
+}
+
+/// Leads to the one list of steps. A finding's own remedy could do harm after those.
+pub fn render_way_to_steps(view: &ViewProps) -> Html {
+    let onclick = view.navigate_on_click(view.route.in_view(View::Result));
+    html! {
+        <section>
+            <button id="to-steps" {onclick}>{ view.language.text(keys::GROUPS_TO_STEPS) }</button>
+        </section>
     }
 }
 

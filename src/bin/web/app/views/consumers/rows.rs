@@ -4,7 +4,7 @@ use crate::app::views::ViewProps;
 use crate::app::views::widgets::grouped_table::{Column, Row, Rows};
 use storescope_bytes::decode::num::long_of;
 use storescope_language::{Language, Sentence, keys, numbers};
-use storescope_model::contents::consumer_offsets::{ConsumerOffsets, MessageSpan, QueueEnds};
+use storescope_model::contents::consumer_offsets::{ConsumerOffsets, QueueEnds};
 use storescope_model::facts;
 use storescope_model::{Finding, Outcome, Severity};
 use storescope_view::common::broker_terms::{broker_text, is_internal_topic};
@@ -30,7 +30,7 @@ impl Incident<'_> {
         format!("finding:{}", self.findings.first().map_or("", |it| &it.id))
     }
 
-    fn is_serious(&self) -> bool {
+    pub fn is_serious(&self) -> bool {
         self.findings.iter().any(|it| it.severity < Severity::Info)
     }
 }
@@ -58,8 +58,8 @@ pub struct Listing<'o> {
 const COUNT_COLUMNS: [(&str, &str); 5] = [
     (keys::GROUPS_COLUMN_MISSED, "number"),
     (keys::GROUPS_COLUMN_MISSED_AFTER, "number medium wide-only"),
-    (keys::GROUPS_COLUMN_LAG, "number wide-only"),
-    (keys::GROUPS_COLUMN_AGAIN, "number wide-only"),
+    (keys::GROUPS_COLUMN_LAG, "number medium wide-only"),
+    (keys::GROUPS_COLUMN_AGAIN, "number medium wide-only"),
     (keys::GROUPS_COLUMN_SKIPPED, "number long wide-only"),
 ];
 
@@ -190,8 +190,7 @@ impl<'o> Listing<'o> {
 
     /// Returns the first group that needs attention.
     fn most_urgent(&self) -> Option<&str> {
-        let mut active = self.groups.iter().filter(|group| group.is_active());
-        let group = active.find(|group| group.state.needs_attention())?;
+        let group = self.groups.iter().find(|group| group.needs_attention())?;
         Some(group.totals.group)
     }
 
@@ -220,17 +219,7 @@ impl<'o> Listing<'o> {
         let queues: Vec<_> = group.queues.iter().filter(is_wanted).collect();
         rows.some(&key, &queues, FIRST_QUEUES, |rows, queue| {
             let progress = queue.progress;
-            let count = |span: Option<MessageSpan>| {
-                numbers::grouped(long_of(span.map_or(0, |span| span.messages)))
-            };
-            let lag = progress
-                .diff
-                .map_or("–".to_owned(), |lag| numbers::grouped(lag.max(0)));
-            let counts = [
-                lag,
-                count(progress.next.again),
-                count(progress.next.skipped),
-            ];
+            let [again, skipped, lag] = queue.cells(self.language);
             let bar = ruler(progress, queue.ends)
                 .map(render_ruler)
                 .unwrap_or_default();
@@ -238,7 +227,7 @@ impl<'o> Listing<'o> {
                 key: format!("{key}/{}", queue.name()),
                 is_child: true,
                 name: queue.name().into(),
-                cells: self.cells(bar, queue.missed, counts, queue.state),
+                cells: self.cells(bar, queue.missed, [lag, again, skipped], queue.state),
                 ..Row::default()
             });
         });
