@@ -1,7 +1,8 @@
 //! Comparing nodes, and repairing them from each other.
 
-#[cfg(unix)]
 mod all_nodes;
+#[cfg(unix)]
+mod capsules;
 #[cfg(unix)]
 mod connections;
 #[cfg(unix)]

@@ -18,6 +18,7 @@ use storescope_language::{Language, keys};
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::finding::FindingRole;
 use storescope_model::{Finding, Outcome, Severity, ids};
+use storescope_view::capsule;
 use storescope_view::compare::nodes::explain_why_not_comparable;
 use storescope_view::summary::{Invocation, store_placeholders};
 
@@ -45,6 +46,12 @@ pub fn open_store(args: &mut CommonArgs) -> Result<Analysis, String> {
     if !args.json && is_summary(args, &analysis) {
         return Err(format!(
             "{} is the summary of a node, and not its store; compare it with the other nodes by `storescope replicas`",
+            args.path.display()
+        ));
+    }
+    if analysis.opened().stores.is_empty() && capsule::cluster::open(analysis.store()).is_some() {
+        return Err(format!(
+            "{} is the capsule of a cluster; open it on the page, or with `storescope replicas`",
             args.path.display()
         ));
     }

@@ -14,6 +14,8 @@ use storescope_model::contents::replicas::ReplicaComparison;
 use storescope_model::contents::rows::Explanation;
 use storescope_model::facts;
 use storescope_model::{Fact, Progress};
+use storescope_view::capsule;
+use storescope_view::cluster::shared::SharedCluster;
 
 /// The stores of several nodes, each with the name of its folder, and the summaries of others.
 type StoresAndSummaries = (Vec<(String, Analysis)>, Vec<Saved>);
@@ -26,6 +28,11 @@ pub fn open_nodes_and_summaries(
 ) -> Result<StoresAndSummaries> {
     let (expanded, analyses) = open_nodes(files, options, progress);
     Ok((analyses, read_expanded_summaries(&expanded)?))
+}
+
+/// Opens the capsule of a cluster, if `files` are one.
+pub fn open_saved_cluster(files: Store) -> Option<std::result::Result<SharedCluster, String>> {
+    capsule::cluster::open(&SUPPORTED.expand_archives(files, &mut drop).0)
 }
 
 /// Returns `files` with their archives expanded, and the nodes among them.

@@ -51,8 +51,12 @@ pub struct NodeProblem {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub limits_result: bool,
     /// Keeps problems apart, and in order, whose sentences become equal when they are redacted.
-    #[serde(skip)]
+    #[serde(default, skip_serializing_if = "is_zero")]
     pub rank: usize,
+}
+
+fn is_zero(number: &usize) -> bool {
+    *number == 0
 }
 
 impl NodeProblem {

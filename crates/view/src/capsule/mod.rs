@@ -14,6 +14,7 @@
 //! | module | job |
 //! |---|---|
 //! | `checksums` | decides what the checksums cover |
+//! | [`cluster`] | writes and opens the capsule of several nodes, which has a format of its own |
 //! | [`pack`] | chooses the byte ranges to include and writes the .zip |
 //! | [`open`] | turns a capsule into a store |
 //! | `stored` | the versions of the evidence, and their migrations |
@@ -28,13 +29,16 @@
 //! [`Evidence`]: storescope_model::evidence::Evidence
 
 pub mod checksums;
+pub mod cluster;
 mod names;
 pub mod open;
 pub mod pack;
 mod stored;
 
 use serde::{Deserialize, Serialize};
+use std::io::Write;
 use std::rc::Rc;
+use storescope_bytes::store::in_page::embed_zip_in_html;
 use storescope_bytes::store::{ReadAt, ReadError, StorePath, read_at_most};
 use storescope_language::Language;
 use storescope_language::keys;
@@ -170,4 +174,12 @@ const MAX_MEMBER_BYTES: u64 = 256 << 20;
 /// Reads one file of the .zip into memory, up to the size limit.
 fn read_member(file: &Rc<dyn ReadAt>, path: &StorePath) -> Result<Vec<u8>, ReadError> {
     read_at_most(&**file, 0, MAX_MEMBER_BYTES).map_err(|error| error.in_file(path.as_str()))
+}
+
+/// Writes `zip` as it is, or inside the single-file `page`, which then opens it.
+fn write_embedded(zip: &[u8], page: Option<&str>, mut to: impl Write) -> Result<(), String> {
+    let embed = |page| embed_zip_in_html(page, zip).ok_or("this page cannot embed a capsule");
+    let page = page.map(embed).transpose()?;
+    to.write_all(page.as_ref().map_or(zip, String::as_bytes))
+        .map_err(|error| error.to_string())
 }

@@ -10,7 +10,6 @@ use std::collections::BTreeMap;
 use std::io::Write;
 use std::ops::Range;
 use storescope_bytes::store::as_zip::write_zip;
-use storescope_bytes::store::in_page::embed_zip_in_html;
 use storescope_bytes::store::{ReadError, Store, StorePath, read_range};
 use storescope_language::Language;
 use storescope_model::Location;
@@ -214,12 +213,10 @@ impl PackedCapsule {
 
     /// Writes the single-file HTML build of storescope (`page`) with this analysis embedded.
     /// Opening the file then shows the analysis.
-    pub fn write_page(&self, page: &str, mut to: impl Write) -> Result<(), String> {
+    pub fn write_page(&self, page: &str, to: impl Write) -> Result<(), String> {
         let mut zip = Vec::new();
         self.write(&mut zip)?;
-        let page = embed_zip_in_html(page, &zip).ok_or("this page cannot embed a capsule")?;
-        to.write_all(page.as_bytes())
-            .map_err(|error| error.to_string())
+        super::write_embedded(&zip, Some(page), to)
     }
 }
 

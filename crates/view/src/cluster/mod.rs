@@ -12,6 +12,7 @@
 //! | [`summary`] | All of these in the structure of every answer. |
 //! | [`advice`] | The same as a paragraph, and as JSON. |
 //! | `incident` | The title and the opening of a report. |
+//! | [`shared`] | The result with its choices, for a report or a capsule. |
 //! | `nodes` | The nodes that the page offers. |
 
 pub mod advice;
@@ -21,6 +22,7 @@ pub(crate) mod incident;
 pub mod node_report;
 pub mod nodes;
 mod obstacles;
+pub mod shared;
 mod steps;
 pub mod summary;
 pub mod words;

@@ -1,5 +1,6 @@
 //! The nodes of the cluster that the page shows, and the route to each.
 
+use super::shared::SharedCluster;
 use crate::navigation::route::{Route, View};
 use crate::summary::Invocation;
 use serde::{Deserialize, Serialize};
@@ -68,11 +69,25 @@ fn in_folder(route: &Route, store: Option<String>) -> Route {
     }
 }
 
-/// What `storescope open` tells the page about the nodes that it has compared.
+/// Nodes that were compared elsewhere: by `storescope open`, or for a capsule.
 #[derive(Serialize, Deserialize)]
 pub struct ServedCluster {
     pub nodes: Vec<Node>,
     /// The error says why the nodes cannot be compared.
     pub comparison: Result<ReplicaComparison, String>,
     pub invocation: Invocation,
+}
+
+impl From<SharedCluster> for ServedCluster {
+    fn from(saved: SharedCluster) -> Self {
+        let nodes = saved.comparison.nodes.iter().map(|node| Node {
+            name: node.name.clone(),
+            place: NodePlace::Elsewhere,
+        });
+        Self {
+            nodes: nodes.collect(),
+            invocation: saved.startup.invocation(&saved.comparison),
+            comparison: Ok(saved.comparison),
+        }
+    }
 }

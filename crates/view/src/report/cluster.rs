@@ -10,7 +10,8 @@ use super::saved_picture::caption;
 use super::{Format, ReportOptions, html, markdown};
 use crate::cluster::advice::{self, with_commands_of, with_words};
 use crate::cluster::incident::ClusterIncident;
-use crate::cluster::words::{ClusterWords, NODE_PLACEHOLDER, invocation_for_copies};
+use crate::cluster::shared::SharedCluster;
+use crate::cluster::words::{ClusterWords, NODE_PLACEHOLDER};
 use crate::summary::{Invocation, Summary};
 use crate::{compare, diagram};
 use serde_json::json;
@@ -23,28 +24,39 @@ use storescope_model::evidence::aliases::Aliases;
 use storescope_model::facts;
 
 /// Renders the report of all nodes of a comparison.
-pub fn cluster_report(mut comparison: ReplicaComparison, options: &ReportOptions) -> String {
+pub fn cluster_report(mut cluster: SharedCluster, options: &ReportOptions) -> String {
     if !options.with_names {
-        redact(&mut comparison);
+        redact_comparison(&mut cluster.comparison);
     }
-    let (comparison, language) = (&comparison, options.language);
+    let (comparison, language) = (&cluster.comparison, options.language);
+    let past = cluster.startup.past_notice(language);
+    let past = past.as_ref();
     // The appendix explains the placeholders, so the steps need not.
     let invocation = &Invocation {
         is_archived: false,
-        ..invocation_for_copies(comparison)
+        ..cluster.startup.invocation(comparison)
     };
-    let blocks = || with_commands_of(invocation, comparison, language, |it| blocks(it, options));
+    let blocks = || {
+        with_commands_of(invocation, comparison, language, |it| {
+            blocks(it, past, options)
+        })
+    };
     match options.format {
         Format::Html => html::render(&blocks(), options),
         Format::Markdown => markdown::render(&blocks(), options),
-        Format::Svg => with_words(comparison, language, |words| saved_picture(words, options)),
+        Format::Svg => with_words(comparison, language, |words| {
+            saved_picture(words, past, options)
+        }),
         Format::Json => {
-            let report = json!({
+            let mut report = json!({
                 "madeMs": options.made_ms,
                 "withNames": options.with_names,
                 "words": options.words,
                 "replicas": advice::json(comparison),
             });
+            if let Some((notice, members)) = past.zip(report.as_object_mut()) {
+                members.insert("past".to_owned(), notice.to_string().into());
+            }
             escape_control_keeping_lines(&format!("{report:#}")).into_owned()
         }
     }
@@ -52,7 +64,7 @@ pub fn cluster_report(mut comparison: ReplicaComparison, options: &ReportOptions
 
 /// Replaces the names of hosts and topics. A node has already put its own problems into words, with
 /// and without its names.
-fn redact(comparison: &mut ReplicaComparison) {
+pub(crate) fn redact_comparison(comparison: &mut ReplicaComparison) {
     let problems = comparison
         .nodes
         .iter()
@@ -108,24 +120,45 @@ fn translations(key: &str) -> Translations {
         .into()
 }
 
+/// Nobody should run a command that was worked out for the past.
+fn summary(words: &ClusterWords<'_>, is_past: bool) -> Summary {
+    let mut summary = words.summary();
+    summary.is_past = is_past;
+    for step in summary.steps.iter_mut().filter(|_| is_past) {
+        step.commands.clear();
+    }
+    summary
+}
+
 /// Returns the picture with the verdict, and with the problems as the key to its pins.
-fn saved_picture(words: &ClusterWords<'_>, options: &ReportOptions) -> String {
+fn saved_picture(
+    words: &ClusterWords<'_>,
+    past: Option<&Sentence>,
+    options: &ReportOptions,
+) -> String {
     let (comparison, language) = (words.diagnosis.comparison, words.language);
-    let summary = words.summary();
+    let summary = summary(words, past.is_some());
     let incident = ClusterIncident::new(words);
     let metadata = metadata(comparison, &incident, options);
     let diagram = diagram::replicas::draw(comparison, language, WIDTH);
-    svg_file(&caption(incident.title, metadata, &summary, language).around(diagram, language))
+    let mut caption = caption(incident.title, metadata, &summary, language);
+    caption.notice = past.map(Sentence::to_string).unwrap_or_default();
+    svg_file(&caption.around(diagram, language))
 }
 
-fn blocks(words: &ClusterWords<'_>, options: &ReportOptions) -> Vec<Block> {
+fn blocks(
+    words: &ClusterWords<'_>,
+    past: Option<&Sentence>,
+    options: &ReportOptions,
+) -> Vec<Block> {
     let (comparison, language) = (words.diagnosis.comparison, words.language);
-    let (summary, incident) = (words.summary(), ClusterIncident::new(words));
+    let (summary, incident) = (summary(words, past.is_some()), ClusterIncident::new(words));
     let metadata = Block::Metadata(metadata(comparison, &incident, options));
     let mut document = Document {
         language,
         blocks: vec![Block::Title(incident.title), metadata],
     };
+    document.blocks.extend(past.cloned().map(Block::Notice));
     document.paragraph(incident.opening);
     document.push(Block::Picture(diagram::replicas::draw(
         comparison, language, WIDTH,

@@ -16,10 +16,13 @@ use std::process::ExitCode;
 use std::slice;
 use storescope_advice::Status;
 use storescope_engine::Analysis;
-use storescope_engine::analysis::nodes::{compare_remaining_peers, open_nodes_and_summaries};
+use storescope_engine::analysis::nodes::{
+    compare_remaining_peers, open_nodes_and_summaries, open_saved_cluster,
+};
 use storescope_engine::cluster::peer::{InProcess, Peer, Saved};
 use storescope_language::Language;
 use storescope_model::contents::replicas::ReplicaComparison;
+use storescope_view::cluster::shared::SharedCluster;
 
 const DETAILS: &str = "\
 Examples:
@@ -80,6 +83,14 @@ pub fn with_comparison(
     args: &CommonArgs,
     print: impl FnOnce(&ReplicaComparison) -> ExitCode,
 ) -> ExitCode {
+    match saved_cluster(args) {
+        Some(Ok(saved)) if saved.startup.is_past => {
+            return fail("this capsule is for a startup in the past. Open it on the page");
+        }
+        Some(Ok(saved)) => return print(&saved.comparison),
+        Some(Err(why)) => return fail(&why),
+        None => {}
+    }
     match open_nodes(args) {
         Ok(nodes) if nodes.is_empty() || nodes.len() + args.nodes.gone.len() < 2 => usage_error(
             "replicas needs the stores of at least two nodes, or one folder that holds them",
@@ -89,6 +100,17 @@ pub fn with_comparison(
             Err(error) => fail(&error),
         },
     }
+}
+
+/// Opens the only argument, if it is the capsule of a cluster.
+fn saved_cluster(args: &CommonArgs) -> Option<Result<SharedCluster, String>> {
+    let [Address { host: None, .. }] = &args.nodes.addresses[..] else {
+        return None;
+    };
+    let extension = args.path.extension()?;
+    let is_capsule = args.path.is_file() && (extension == "zip" || extension == "html");
+    let files = is_capsule.then(|| input::list_files(slice::from_ref(&args.path)))?;
+    open_saved_cluster(files.ok()?)
 }
 
 fn open_nodes(args: &CommonArgs) -> Result<Vec<Box<dyn Peer>>, String> {

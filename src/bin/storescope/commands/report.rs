@@ -21,6 +21,7 @@ use storescope_engine::Analysis;
 use storescope_language::Language;
 use storescope_model::contents::replicas::ReplicaComparison;
 use storescope_model::result::outcome::EndKind;
+use storescope_view::cluster::shared::{ClusterStartup, SharedCluster};
 use storescope_view::report::consequences::AuthorNotes;
 use storescope_view::report::{self, Format, ReportOptions};
 
@@ -71,7 +72,7 @@ impl ReportArgs {
         if has_nodes {
             return Ok(with_comparison(&typed, |comparison| {
                 let status = Status::of_replicas(comparison).code();
-                files.write(comparison.clone(), report::cluster_report, status)
+                files.write(comparison.clone(), report_of_nodes, status)
             }));
         }
         // Opening the store adds its settings, which the other nodes in a folder must not get.
@@ -84,6 +85,14 @@ impl ReportArgs {
         };
         Ok(written.unwrap_or_else(|error| fail(&error.to_string())))
     }
+}
+
+fn report_of_nodes(comparison: ReplicaComparison, options: &ReportOptions) -> String {
+    let cluster = SharedCluster {
+        startup: ClusterStartup::default(),
+        comparison,
+    };
+    report::cluster_report(cluster, options)
 }
 
 /// If the losses cannot be counted, the report is still written, but the status is a failure.
@@ -129,7 +138,7 @@ fn write_for_folder(
         EndKind::Refused | EndKind::Hangs => Status::NoStartup,
         EndKind::Unreadable => Status::NoResult,
     };
-    Ok(files.write(nodes, report::cluster_report, status.code()))
+    Ok(files.write(nodes, report_of_nodes, status.code()))
 }
 
 /// Compares the stores below the path, if they are replicas and none is chosen. JSON always

@@ -9,8 +9,8 @@ use storescope_model::contents::replicas::ReplicaComparison;
 use storescope_model::contents::rows::Explanation;
 use storescope_model::facts;
 use storescope_view::cluster::nodes::{Node, NodePlace, ServedCluster, route_to_all_nodes};
+use storescope_view::cluster::shared::{ClusterStartup, SharedCluster};
 use storescope_view::cluster::summary::cluster_summary;
-use storescope_view::cluster::words::invocation_for_copies;
 use storescope_view::navigation::answers::ClusterAnswers;
 use storescope_view::navigation::route::Route;
 use storescope_view::protocol::StoreSummary;
@@ -25,9 +25,41 @@ pub struct Cluster {
     pub is_provisional: bool,
     pub options: RecoveryOptions,
     pub answers: ClusterAnswers,
-    /// How `storescope open` named the nodes, if it has compared them.
-    pub invocation: Option<Invocation>,
+    /// The comparison that came with the input, from `storescope open` or in a capsule. The page
+    /// cannot repeat it.
+    given: Option<Rc<ServedCluster>>,
+    /// The choices of a capsule's author.
+    pub saved_startup: Option<ClusterStartup>,
     files: Rc<InputFiles>,
+}
+
+/// The comparison that a report or a capsule is to show.
+#[derive(Clone, PartialEq)]
+pub struct ShownCluster {
+    pub comparison: PtrEqRc<ReplicaComparison>,
+    pub startup: ClusterStartup,
+}
+
+impl ShownCluster {
+    pub fn to_shared(&self) -> Box<SharedCluster> {
+        Box::new(SharedCluster {
+            startup: self.startup.clone(),
+            comparison: ReplicaComparison::clone(&self.comparison),
+        })
+    }
+}
+
+/// Returns the comparison that came with the input, if one did.
+fn given_comparison(files: &InputFiles, summary: &StoreSummary) -> Option<ServedCluster> {
+    let given = match input::cluster_served_by_cli().filter(|_| files.is_served) {
+        Some(json) => serde_json::from_str(&json).map_err(|error| error.to_string()),
+        None => summary.saved_cluster.clone()?.map(ServedCluster::from),
+    };
+    Some(given.unwrap_or_else(|why| ServedCluster {
+        nodes: Vec::new(),
+        comparison: Err(why),
+        invocation: Invocation::default(),
+    }))
 }
 
 impl Cluster {
@@ -46,32 +78,38 @@ impl Cluster {
             name: name.clone(),
             place: NodePlace::Elsewhere,
         });
+        let given = given_comparison(files, summary).map(Rc::new);
+        let has_several = summary.stores.len() > 1 || !summary.node_summaries.is_empty();
+        let saved = summary.saved_cluster.iter().flatten();
         let cluster = Self {
-            nodes: stores.chain(summaries).collect(),
+            nodes: match &given {
+                Some(given) => given.nodes.clone(),
+                None if has_several => stores.chain(summaries).collect(),
+                None => return None,
+            },
             comparison: None,
             is_provisional: false,
             options: options.clone(),
-            answers,
-            invocation: None,
+            answers: ClusterAnswers::default(),
+            given,
+            saved_startup: saved.map(|saved| saved.startup.clone()).next(),
             files: files.clone(),
         };
-        match input::cluster_served_by_cli().filter(|_| files.is_served) {
-            Some(json) => Some(cluster.served(&json)),
-            None => {
-                (summary.stores.len() > 1 || !summary.node_summaries.is_empty()).then_some(cluster)
-            }
-        }
+        Some(cluster.with_answers(answers))
     }
 
-    fn served(mut self, json: &str) -> Self {
-        let served = serde_json::from_str(json).map_err(|error| error.to_string());
-        let comparison = served.and_then(|served: ServedCluster| {
-            (self.nodes, self.invocation) = (served.nodes, Some(served.invocation));
-            served.comparison
-        });
-        let explain = |why| Explanation::new("not-compared", facts! { why = why });
-        self.set_comparison(comparison.map_err(explain));
-        self
+    /// Returns true if the page itself compares the nodes, and can do so under other options.
+    pub fn can_compare_again(&self) -> bool {
+        self.given.is_none()
+    }
+
+    /// Returns the choices for the startup. `is_past` is what the open store says about its time.
+    pub fn startup(&self, is_past: bool) -> ClusterStartup {
+        self.saved_startup.clone().unwrap_or(ClusterStartup {
+            release: self.options.release.clone(),
+            at: self.options.at,
+            is_past,
+        })
     }
 
     pub fn set_comparison(&mut self, comparison: Result<ReplicaComparison, Explanation>) {
@@ -83,19 +121,20 @@ impl Cluster {
         }));
     }
 
-    /// Returns these nodes under other answers. Unless `storescope open` has compared them, they
+    /// Returns these nodes under other answers. Unless their comparison came with the input, they
     /// must be compared again.
     pub fn with_answers(&self, answers: ClusterAnswers) -> Self {
-        let cluster = Self {
+        let mut cluster = Self {
             comparison: None,
             is_provisional: false,
             answers,
             ..self.clone()
         };
-        match input::cluster_served_by_cli().filter(|_| self.files.is_served) {
-            Some(json) => cluster.served(&json),
-            None => cluster,
+        if let Some(given) = &self.given {
+            let explain = |why| Explanation::new("not-compared", facts! { why = why });
+            cluster.set_comparison(given.comparison.clone().map_err(explain));
         }
+        cluster
     }
 
     /// Returns true if another comparison would have the same result, or would not be shown.
@@ -130,7 +169,7 @@ impl Cluster {
     /// Returns true if the user has given the shown node options that the comparison ignores.
     pub fn ignores_options_of(&self, route: &Route) -> bool {
         // Whoever adds nodes to a store with changed options first wants to see them together.
-        let is_as_opened = self.invocation.is_none()
+        let is_as_opened = self.can_compare_again()
             && self.chosen_node(route).is_none()
             && route.asked == self.options;
         !is_as_opened && route.asked != self.compared_options(route)
@@ -178,17 +217,10 @@ impl Cluster {
     }
 
     pub fn describe(&self, comparison: &ReplicaComparison, language: Language) -> Summary {
-        let invocation = self.invocation.clone().unwrap_or_else(|| {
-            let options = [
-                ("--broker", self.options.release.clone()),
-                ("--at", self.options.at.map(|time| time.to_string())),
-            ];
-            let options = options.into_iter();
-            let options = options.filter_map(|(name, value)| Some((name.to_owned(), value?)));
-            let mut invocation = invocation_for_copies(comparison);
-            invocation.options.splice(0..0, options);
-            invocation
-        });
+        let invocation = match &self.given {
+            Some(given) => given.invocation.clone(),
+            None => self.startup(false).invocation(comparison),
+        };
         cluster_summary(comparison, language, &invocation)
     }
 }

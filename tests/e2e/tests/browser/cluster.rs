@@ -240,3 +240,45 @@ fn summaries_beside_a_store_are_found_inside_an_archive() -> Result<()> {
     assert_eq!(browser.count("#replicas [data-store]")?, 3);
     Ok(())
 }
+
+#[test]
+fn the_capsule_and_the_link_of_a_cluster_have_its_result_and_no_names() -> Result<()> {
+    let nodes = stores::kafka_cluster()?;
+    let author = open(&nodes.0)?;
+    author.wait_until_idle()?;
+    let shown = |browser: &Browser| -> Result<_> {
+        Ok((browser.text("#verdict")?, browser.count("#fix > li")?))
+    };
+    let expected = shown(&author)?;
+    let link = crate::links::copied_link(&author)?;
+    let folder = TempDir::new("capsule", |_| {})?;
+    let capsule = folder.0.join("case.zip");
+
+    let by_link = Browser::start()?;
+    by_link.goto(&link)?;
+    by_link.wait_for_element("#replica-map")?;
+    assert_eq!(shown(&by_link)?, expected);
+    assert!(!by_link.text("body")?.contains("orders"));
+    let saved = crate::picture::download(&by_link, &["#capsule-save"], "storescope-capsule.zip")?;
+    std::fs::write(&capsule, saved)?;
+    let reader = open(&capsule)?;
+    assert_eq!(shown(&reader)?, expected);
+    save_report(&reader)
+}
+
+#[test]
+fn the_link_and_the_report_of_a_clusters_past_startup_say_so() -> Result<()> {
+    let nodes = stores::kafka_cluster()?;
+    let author = open(&nodes.0)?;
+    extend_link(&author, "&at=1700000000000")?;
+    author.wait_for_element("#replicas #in-the-past")?;
+    author.wait_until_idle()?;
+    let reader = Browser::start()?;
+    reader.goto(&crate::links::copied_link(&author)?)?;
+    reader.wait_for_element("#replicas #in-the-past")?;
+    assert!(!reader.exists("#fix .commands")?);
+    let report = crate::picture::download(&reader, &["#report-save"], "storescope-report.html")?;
+    let report = String::from_utf8(report)?;
+    assert!(report.contains("not advice for today") && !report.contains("--in-place"));
+    Ok(())
+}

@@ -10,7 +10,7 @@ use std::fs;
 use std::path::Path;
 
 /// Exports a link that contains the capsule, and returns it.
-fn copied_link(browser: &Browser) -> Result<String> {
+pub fn copied_link(browser: &Browser) -> Result<String> {
     let capture = "navigator.clipboard.writeText = text => { window.copied = text; return Promise.resolve() }";
     browser.js(capture, &json!([]))?;
     browser.click("#export")?;

@@ -15,7 +15,7 @@ pub mod shell;
 mod timeline;
 pub mod widgets;
 
-use crate::app::cluster::Cluster;
+use crate::app::cluster::{Cluster, ShownCluster};
 use crate::app::query::Query;
 use crate::app::query_sender::{ComparisonWorkerHandle, QuerySender};
 use crate::app::state::{LoadedStore, PtrEqRc, RepairedStore};
@@ -113,6 +113,14 @@ impl ViewProps {
             Some(Ok(nodes)) if !nodes.is_unconfirmed || self.shows_all_nodes() => Some(nodes),
             _ => None,
         }
+    }
+
+    /// Returns that comparison as a report or a capsule gets it.
+    pub fn shown_cluster(&self) -> Option<ShownCluster> {
+        Some(ShownCluster {
+            comparison: self.comparison()?.clone(),
+            startup: (self.cluster.as_ref()?).startup(self.loaded.starts_in_the_past()),
+        })
     }
 
     /// Returns true if the node is advised alone because its options are not the compared ones.

@@ -7,11 +7,11 @@ use super::export_row::{ExportChoice, ExportRow};
 use super::notices;
 use super::report_figures::render_figures;
 use super::report_preview::ReportPreview;
+use crate::app::cluster::ShownCluster;
 use crate::app::fetch_outcome_json;
 use crate::app::history::is_page_opened_from_disk;
 use crate::app::query;
 use crate::app::query_sender::QuerySender;
-use crate::app::state::PtrEqRc;
 use crate::app::views::widgets::report_request::{report_options, request_report};
 use crate::app::views::widgets::tracks::picture::{self, PictureFormat};
 use crate::app::views::widgets::{clipboard, download};
@@ -21,7 +21,6 @@ use crate::landing::fetch;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use storescope_language::{Language, keys};
-use storescope_model::contents::replicas::ReplicaComparison;
 use storescope_model::facts;
 use storescope_view::navigation::route::{
     INLINE_PREFIX, MAX_INLINE_CAPSULE, Route, StoreSource, View,
@@ -109,7 +108,7 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
         with_names: *with_names,
         figures: (*figures).clone(),
         preview: preview.clone(),
-        cluster: view.comparison().cloned(),
+        cluster: view.shown_cluster(),
     };
     // An open preview follows the names, the figures and the nodes. Typed text waits until its
     // field is left, because the worker renders the entire report.
@@ -172,7 +171,7 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
 
 #[derive(PartialEq, Properties)]
 pub struct ClusterExportProps {
-    pub comparison: PtrEqRc<ReplicaComparison>,
+    pub cluster: ShownCluster,
     pub queries: QuerySender,
     pub language: Language,
     pub children: Html,
@@ -189,11 +188,12 @@ pub fn ClusterExport(props: &ClusterExportProps) -> Html {
         with_names: *with_names,
         figures: Vec::new(),
         preview: use_state(AttrValue::default),
-        cluster: Some(props.comparison.clone()),
+        cluster: Some(props.cluster.clone()),
     };
     let save_report =
         exporter.on_click(|exporter| exporter.export_report(Format::Html, &AuthorNotes::default()));
     let save_picture = exporter.on_click(|exporter| exporter.save_picture(PictureFormat::Svg));
+    let save_capsule = exporter.on_click(|exporter| exporter.save_capsule(CapsuleFormat::Zip));
     html! {
         <section>
             <h3>{ language.text(keys::TO_DO_WRITE_UP) }</h3>
@@ -201,6 +201,7 @@ pub fn ClusterExport(props: &ClusterExportProps) -> Html {
             <div class="row">
                 <button id="report-save" onclick={save_report}>{ language.text(keys::CLUSTER_SAVE_REPORT) }</button>
                 <button id="picture-save" onclick={save_picture}>{ language.text(keys::PICTURE_SAVE) }</button>
+                <button id="capsule-save" onclick={save_capsule}>{ language.text(keys::CLUSTER_SAVE_CAPSULE) }</button>
             </div>
             <p id="report-said" class="quiet" role="status">{ status_text(&exporter.status, language) }</p>
             { props.children.clone() }
@@ -297,12 +298,13 @@ fn render_capsule_row(exporter: &Exporter, view: &ViewProps) -> Html {
         let copy = exporter.on_click(Exporter::copy_capsule_link);
         choices.push(ExportChoice::clipboard("link", keys::EXPORT_AS_LINK, copy));
     }
+    let is_busy = exporter.is_waiting() || view.awaits_comparison();
     let view = view.clone();
     let copy = Callback::from(move |_| copy_current_page_link(&view));
     choices.push(ExportChoice::clipboard("view", keys::EXPORT_AS_VIEW, copy));
     html! {
         <ExportRow name="capsule" title_key={keys::EXPORT_CAPSULE} about_key={keys::EXPORT_CAPSULE_HOLDS}
-                   {choices} is_busy={exporter.is_waiting()} language={exporter.language}>
+                   {choices} {is_busy} language={exporter.language}>
             { render_save_name_mapping_button(&exporter.status, exporter.language) }
         </ExportRow>
     }
@@ -329,7 +331,7 @@ struct Exporter {
     with_names: bool,
     figures: Vec<Figure>,
     preview: UseStateHandle<AttrValue>,
-    cluster: Option<PtrEqRc<ReplicaComparison>>,
+    cluster: Option<ShownCluster>,
 }
 
 impl Exporter {
@@ -351,7 +353,7 @@ impl Exporter {
         };
         request_report(
             &self.queries,
-            self.cluster.as_deref(),
+            self.cluster.as_ref(),
             options,
             figures,
             on_report,
@@ -436,17 +438,20 @@ impl Exporter {
             return copy_and_set_export_status(CopyButton::Link, link.clone(), status);
         }
         status.set(ExportStatus::Waiting);
-        self.queries
-            .send(query::ExportLink, move |reply| match reply {
-                Ok(capsule) if capsule.len() > MAX_INLINE_CAPSULE => {
-                    status.set(ExportStatus::TooLong(capsule.len()));
-                }
-                Ok(capsule) => {
-                    let link = link_with_embedded_analysis(&capsule);
-                    copy_and_set_export_status(CopyButton::Link, link, status.clone());
-                }
-                Err(error) => status.set(ExportStatus::Failed(error)),
-            });
+        let on_reply = move |reply: Result<String, String>| match reply {
+            Ok(capsule) if capsule.len() > MAX_INLINE_CAPSULE => {
+                status.set(ExportStatus::TooLong(capsule.len()));
+            }
+            Ok(capsule) => {
+                let link = link_with_embedded_analysis(&capsule);
+                copy_and_set_export_status(CopyButton::Link, link, status.clone());
+            }
+            Err(error) => status.set(ExportStatus::Failed(error)),
+        };
+        match self.cluster.as_ref().map(ShownCluster::to_shared) {
+            Some(cluster) => (self.queries).send(query::ExportClusterLink { cluster }, on_reply),
+            None => self.queries.send(query::ExportLink, on_reply),
+        }
     }
 
     /// Downloads the exported analysis.
@@ -455,6 +460,7 @@ impl Exporter {
             status,
             queries,
             with_names,
+            cluster,
             ..
         } = self.clone();
         status.set(ExportStatus::Waiting);
@@ -463,13 +469,23 @@ impl Exporter {
                 CapsuleFormat::Html => fetch::fetch_text("alone.html").await.map(Some),
                 CapsuleFormat::Zip => Ok(None),
             };
-            match page {
-                Ok(page) => {
-                    queries.send(query::ExportCapsule { with_names, page }, move |capsule| {
-                        status.set(download_exported_analysis(capsule, format.file_name()));
-                    })
-                }
-                Err(error) => status.set(ExportStatus::Failed(error)),
+            let page = match page {
+                Ok(page) => page,
+                Err(error) => return status.set(ExportStatus::Failed(error)),
+            };
+            let save = move |capsule| {
+                status.set(download_exported_analysis(capsule, format.file_name()));
+            };
+            match cluster.as_ref().map(ShownCluster::to_shared) {
+                Some(cluster) => queries.send(
+                    query::ExportClusterCapsule {
+                        cluster,
+                        with_names,
+                        page,
+                    },
+                    save,
+                ),
+                None => queries.send(query::ExportCapsule { with_names, page }, save),
             }
         });
     }

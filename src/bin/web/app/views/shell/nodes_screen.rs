@@ -1,7 +1,7 @@
-//! The screens of a cluster while no store is open, because only summaries are here.
+//! The screens of a cluster while no store is open, because only summaries or a capsule are here.
 
 use super::export::ClusterExport;
-use crate::app::cluster::Cluster;
+use crate::app::cluster::{Cluster, ShownCluster};
 use crate::app::query_sender::QuerySender;
 use crate::app::state::PtrEqRc;
 use crate::app::views::recovery::cluster::{self, ClusterRecovery};
@@ -50,8 +50,17 @@ pub fn NodesScreen(props: &NodesScreenProps) -> Html {
         }
         Some(Ok(comparison)) => comparison.clone(),
     };
+    let shown = ShownCluster {
+        comparison: comparison.clone(),
+        startup: cluster.startup(false),
+    };
+    let way_back = (shown.startup.past_notice(language))
+        .map(|it| html! { <section id="in-the-past"><p>{ render_sentence(&it) }</p></section> });
+    let version = cluster.saved_startup.as_ref().map(|_| {
+        html! { <span id="capsule" class="quiet">{ language.text(keys::CLUSTER_SAVED) }</span> }
+    });
     let write_up = html! {
-        <ClusterExport comparison={comparison.clone()} queries={props.queries.clone()} {language}>
+        <ClusterExport cluster={shown} queries={props.queries.clone()} {language}>
             <p class="quiet" role="status">{ status.as_str() }</p>
         </ClusterExport>
     };
@@ -68,7 +77,8 @@ pub fn NodesScreen(props: &NodesScreenProps) -> Html {
     });
     html! {
         <main class="summaries">
-            <ClusterRecovery {cluster} {comparison} {route} {language} {on_navigate} {copy} {write_up} />
+            <ClusterRecovery {cluster} {comparison} {route} {language} {on_navigate} {copy} {write_up}
+                {way_back} {version} />
         </main>
     }
 }

@@ -1,13 +1,12 @@
 //! The menu that saves the tracks as a picture. The worker draws it, because only it can redact the
 //! problems and the steps.
 
+use crate::app::cluster::ShownCluster;
 use crate::app::query_sender::QuerySender;
-use crate::app::state::PtrEqRc;
 use crate::app::views::widgets::focus::{close_menu, close_menu_on_escape};
 use crate::app::views::widgets::report_request::{report_options, request_report};
 use crate::app::views::widgets::tracks::picture::{self, PictureFormat};
 use storescope_language::{Language, keys};
-use storescope_model::contents::replicas::ReplicaComparison;
 use storescope_model::facts;
 use storescope_view::report::consequences::AuthorNotes;
 use storescope_view::report::{Figure, Format};
@@ -17,7 +16,7 @@ use yew::prelude::*;
 pub struct PictureMenuProps {
     /// What the tracks show.
     pub figure: Figure,
-    pub cluster: Option<PtrEqRc<ReplicaComparison>>,
+    pub cluster: Option<ShownCluster>,
     pub queries: QuerySender,
     pub language: Language,
 }
@@ -35,7 +34,7 @@ pub fn PictureMenu(props: &PictureMenuProps) -> Html {
             let options =
                 report_options(Format::Svg, language, with_names, &AuthorNotes::default());
             let (figures, error) = (vec![figure.clone()], error.clone());
-            request_report(&queries, cluster.as_deref(), options, figures, move |svg| {
+            request_report(&queries, cluster.as_ref(), options, figures, move |svg| {
                 let error = error.clone();
                 wasm_bindgen_futures::spawn_local(async move {
                     error.set(

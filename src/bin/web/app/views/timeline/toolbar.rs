@@ -70,7 +70,7 @@ impl TimelineView {
                 </button>
                 if !self.shows_table {
                     if !store.awaits_comparison() {
-                        <PictureMenu figure={self.viewport.figure(&ctx.props().view)} cluster={store.comparison().cloned()}
+                        <PictureMenu figure={self.viewport.figure(&ctx.props().view)} cluster={store.shown_cluster()}
                             queries={store.queries.clone()} language={*language} />
                     }
                 }

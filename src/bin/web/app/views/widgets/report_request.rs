@@ -1,9 +1,9 @@
 //! Asks the worker for a report or its picture.
 
+use crate::app::cluster::ShownCluster;
 use crate::app::query::{ExportClusterReport, ExportReport};
 use crate::app::query_sender::QuerySender;
 use storescope_language::Language;
-use storescope_model::contents::replicas::ReplicaComparison;
 use storescope_view::report::consequences::AuthorNotes;
 use storescope_view::report::{Figure, Format, ReportOptions};
 
@@ -11,19 +11,13 @@ use storescope_view::report::{Figure, Format, ReportOptions};
 /// would contradict it. Only the report of one store has `figures`.
 pub fn request_report(
     queries: &QuerySender,
-    cluster: Option<&ReplicaComparison>,
+    cluster: Option<&ShownCluster>,
     options: ReportOptions,
     figures: Vec<Figure>,
     on_report: impl Fn(String) + 'static,
 ) {
-    match cluster.cloned().map(Box::new) {
-        Some(comparison) => queries.send(
-            ExportClusterReport {
-                comparison,
-                options,
-            },
-            on_report,
-        ),
+    match cluster.map(ShownCluster::to_shared) {
+        Some(cluster) => queries.send(ExportClusterReport { cluster, options }, on_report),
         None => queries.send(ExportReport { options, figures }, on_report),
     }
 }
