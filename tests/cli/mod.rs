@@ -16,6 +16,7 @@ mod nodes;
 #[cfg(unix)]
 mod output_files;
 mod packing;
+mod partial_script;
 mod plan_script;
 #[cfg(target_os = "linux")]
 pub mod repair;

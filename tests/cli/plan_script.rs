@@ -17,7 +17,7 @@ use storescope_model::edit::Edit;
 use storescope_view::report::script;
 
 /// Returns `sh` and the other installed shells. BusyBox runs with its own utilities.
-fn shells() -> Vec<Vec<&'static str>> {
+pub(super) fn shells() -> Vec<Vec<&'static str>> {
     let shells = [
         vec!["dash"],
         vec!["bash"],

@@ -9,7 +9,9 @@ use std::ops::Range;
 use std::rc::Rc;
 use storescope_bytes::store::find::end_of_data;
 use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::Outcome;
 use storescope_model::Progress;
+use storescope_model::broker::omissions::Omissions;
 use storescope_model::broker::repaired_copy::CopyLayout;
 use storescope_model::broker::{BadRequest, RecoveryOptions};
 use storescope_model::contents::loss_table::LossTable;
@@ -150,6 +152,23 @@ impl Analysis {
         location: Option<&str>,
     ) -> Result<CopyLayout<'_>, ReadError> {
         operations::copy_layout(self.store(), &self.options, plan, location)
+    }
+
+    /// Like [`Self::copy_layout`], for a script that may meet more than the analysed files.
+    /// `outcome` is the startup without repairs.
+    pub fn script_layout(
+        &self,
+        plan: &Plan,
+        outcome: &Outcome,
+        location: Option<&str>,
+    ) -> Result<CopyLayout<'_>, ReadError> {
+        let mut layout = self.copy_layout(plan, location)?;
+        if let Some(salvager) = input::model_for(self.store(), &self.options).salvager() {
+            for it in &mut layout.directories {
+                it.omissions = Omissions::of(salvager, it.files, &it.steps, outcome);
+            }
+        }
+        Ok(layout)
     }
 
     /// Returns the file that a running broker locks in each of its directories.

@@ -16,6 +16,7 @@ use crate::startup::batches::read_small_file;
 use std::collections::{BTreeMap, BTreeSet};
 use storescope_bytes::store::{ReadError, Store, StorePath};
 use storescope_model::broker::RecoveryOptions;
+use storescope_model::broker::omissions::Omissions;
 use storescope_model::broker::repaired_copy::{
     CopyLayout, PathEntry, PathSetting, PlannedDirectory,
 };
@@ -87,6 +88,7 @@ fn divide_steps<'s>(
             files,
             steps: Vec::new(),
             is_copied: false,
+            omissions: Omissions::default(),
         })
         .collect();
     let steps: Vec<Edit> = plan.steps().cloned().collect();

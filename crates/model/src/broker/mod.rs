@@ -13,6 +13,7 @@ pub mod faulted_files;
 mod file_use;
 pub mod identity;
 mod jobs;
+pub mod omissions;
 mod options;
 mod recovered;
 pub mod repaired_copy;

@@ -1,6 +1,7 @@
 //! Describes how a plan is applied to a copy on disk: which directories are copied, and which
 //! settings point the broker at the copies.
 
+use super::omissions::Omissions;
 use crate::edit::Edit;
 use crate::result::plan::Plan;
 use storescope_bytes::store::{Store, StorePath};
@@ -24,6 +25,8 @@ pub struct PlannedDirectory<'s> {
     /// False if the broker can keep using the original, because the plan changes only other
     /// directories.
     pub is_copied: bool,
+    /// What a script need not verify. By default it verifies everything.
+    pub omissions: Omissions,
 }
 
 /// A change to a setting that names directories. A `directory` is an index into
@@ -71,6 +74,7 @@ impl<'s> CopyLayout<'s> {
                 files,
                 steps: plan.steps().cloned().collect(),
                 is_copied: true,
+                omissions: Omissions::default(),
             }],
             settings: settings.collect(),
         }

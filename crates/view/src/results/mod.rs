@@ -11,6 +11,7 @@
 //! | [`export`] | The result of exporting messages. |
 //! | [`losses`] | Lost messages, one by one and as totals. |
 //! | [`plans`] | Repair plans and their side effects. |
+//! | [`downloads`] | Whether a repair can be had as a script, or as a copy. |
 //! | [`startup_time`] | How long startup takes. |
 //! | [`preview`] | The preview that is shown while the log is scanned. |
 //! | `verdict` | Whether the broker starts, and what is truncated or lost. |
@@ -19,6 +20,7 @@
 
 pub mod amounts;
 pub mod consumer_offsets;
+pub mod downloads;
 pub mod export;
 pub mod groups;
 pub mod losses;

@@ -366,7 +366,7 @@ fn print_repair_script(
     plan: &Plan,
     unrepaired: &ExpectedPlanResult,
 ) -> ExitCode {
-    let layout = match script_layout(args, analysis, plan) {
+    let layout = match script_layout(args, analysis, outcome, plan) {
         Ok(layout) => layout,
         Err(NoScript::ReadFailed(error)) => return fail(&error.to_string()),
         Err(NoScript::Unavailable(why)) => return fail(&why),
@@ -394,12 +394,13 @@ enum NoScript {
 fn script_layout<'s>(
     args: &CommonArgs,
     analysis: &'s Analysis,
+    outcome: &Outcome,
     plan: &Plan,
 ) -> Result<CopyLayout<'s>, NoScript> {
     let location = store_location(args, analysis.opened());
     let path = location.as_deref().and_then(Path::to_str);
     let layout = analysis
-        .copy_layout(plan, path)
+        .script_layout(plan, outcome, path)
         .map_err(NoScript::ReadFailed)?;
     match location.and_then(|location| find_missing_file(&layout, &location)) {
         None => Ok(layout),

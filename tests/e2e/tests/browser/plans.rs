@@ -71,3 +71,20 @@ fn the_best_plan_can_be_opened_exported_and_played_next_to_the_plain_recovery() 
     assert_eq!(browser.console_errors()?, [""; 0]);
     Ok(())
 }
+
+#[test]
+fn a_selection_of_files_gets_a_request_for_the_rest_and_no_download() -> Result<()> {
+    let store = TempDir::new("selection", |folder| damaged().store().write_to(folder))?;
+    let offered = || -> Result<_> {
+        let browser = Browser::on_start_page()?;
+        browser.drop_store(&store.0)?;
+        browser.show("plans")?;
+        browser.wait_for_element("#plans .plan.best")?;
+        let offers = ["[data-script]", "[data-archive]", ".needs-files"];
+        Ok(offers.map(|css| browser.exists(css).unwrap()))
+    };
+    assert_eq!(offered()?, [true, true, false]);
+    std::fs::remove_file(store.0.join("lock"))?;
+    assert_eq!(offered()?, [false, false, true]);
+    Ok(())
+}

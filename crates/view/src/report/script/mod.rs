@@ -1,5 +1,6 @@
 //! Renders a repair plan as a shell script. The script copies the store, verifies that the copy has
-//! the files that were analysed, and applies the edits to the copy. It does not start the broker.
+//! the files on which the plan rests, and applies the edits to the copy. It does not start the
+//! broker.
 //!
 //! The script uses only POSIX `sh` and tools, plus `sha256sum`, `stat` and `truncate`, so that it
 //! runs under dash, bash and busybox. Every name is quoted and its control characters are escaped:
@@ -111,6 +112,14 @@ struct ListedFile {
     /// The length after which the file has only zeros.
     data_length: u64,
 }
+
+impl ListedFile {
+    fn is_preallocated(&self) -> bool {
+        self.input.length.saturating_sub(self.data_length) >= BLOCK_BYTES
+    }
+}
+
+const BLOCK_BYTES: u64 = 4096;
 
 /// The files of one directory.
 type FileListing = Vec<ListedFile>;
@@ -233,8 +242,8 @@ fn append_prelude(text: &mut String, location: Option<&str>, layout: &CopyLayout
     let _ = write!(text, "\n{is_parent}");
 }
 
-/// Adds the commands that copy a directory and verify the copy. `begin`, `folder` and
-/// `no_more_than` are functions in `prelude.sh`.
+/// Adds the commands that copy a directory and verify the copy. `begin`, `folder`, `spare`,
+/// `spare_older` and `no_more_than` are functions in `prelude.sh`.
 fn append_copy_commands(
     text: &mut String,
     directory: &PlannedDirectory<'_>,
@@ -252,19 +261,33 @@ fn append_copy_commands(
     for folder in &folders {
         append_line(text, &format!("folder {}", shell_quote(folder.as_str())));
     }
-    for file in &files {
+    let omissions = &directory.omissions;
+    // Only `same` releases the zeros that a `cp` other than GNU's has written.
+    let mut spared = omissions.entries.clone();
+    for file in files.iter().filter(|file| file.is_preallocated()) {
+        spared.remove(&file.input.path);
+    }
+    let verified = (files.into_iter()).filter(|file| !spared.contains(&file.input.path));
+    for file in verified.clone() {
         append_file_copy_command(text, file);
     }
-    let data_files = files
-        .iter()
-        .filter(|file| !is_configuration(file.input.path.name()));
+    // The script counts the older files itself.
+    let is_counted = |path: &&StorePath| !omissions.is_older(path) && !is_lost_and_found(path);
+    for entry in spared.iter().filter(is_counted) {
+        append_line(text, &format!("spare {}", shell_quote(entry.as_str())));
+    }
+    for (folder, first) in &omissions.first_files {
+        let folder = shell_quote(folder.as_str());
+        append_line(text, &format!("spare_older {folder} {first}"));
+    }
+    let data_files = (verified.map(|file| &file.input.path))
+        .filter(|path| is_counted(path) && !is_configuration(path.name()));
     append_line(text, &format!("no_more_than {}\n", data_files.count()));
 }
 
 /// Estimates the disk space of a copy. A folder takes one block. `data_lengths` are the lengths of
 /// the files without their trailing zeros, which take no space.
 fn disk_space_mib(folder_count: usize, data_lengths: impl Iterator<Item = u64>) -> u64 {
-    const BLOCK_BYTES: u64 = 4096;
     const BLOCKS_PER_MIB: u64 = 256;
     data_lengths
         .map(|length| length.div_ceil(BLOCK_BYTES))

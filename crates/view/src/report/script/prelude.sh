@@ -140,10 +140,32 @@ begin() {
         say "Copying $from, which takes about $2 MiB on disk."
     fi
     inherit . 07777
+    spared=0
 }
-# files_in_store TEST...: runs find on the original's files
-files_in_store() {
-    (cd "$from" && find -L .//. -name lost+found -prune -o -type f "$@")
+# files_in NAME TEST...: runs find on the original's files in a folder
+files_in() {
+    (cd "$from" && top=$1 && shift && find -L ".//$top" -name lost+found -prune -o -type f "$@")
+}
+# count_files NAME: counts those files, apart from settings files
+count_files() {
+    # No name contains two slashes, so each line that starts with .// is one file, even if names contain newlines.
+    files_in "$1" ! -name '*.conf' ! -name '*.properties' ! -name '*.toml' -print | grep -c '^\.//' || :
+}
+# spare NAME: lets the store have a file or folder on which the plan does not rest, and copies it as it is
+spare() {
+    [ -e "$from/$1" ] || return 0
+    spared=$((spared + $(count_files "$1")))
+    [ -n "$keeps_holes" ] || [ -e "./$1" ] || cp -RLp "$from/$1" "./$1"
+}
+# spare_older FOLDER NUMBER: spares the numbered files that precede the first analysed one. Kafka would complete an interrupted compaction.
+spare_older() {
+    for file in "$from/$1"/[0-9]*; do
+        case ${file##*/} in
+        "$2"*) break ;;
+        *.swap | *.cleaned) ;;
+        *) spare "$1/${file##*/}" ;;
+        esac
+    done
 }
 # same SUM DATA_LENGTH LENGTH FILE [ESCAPED NAME FOR MESSAGES]: verifies that the copy has the file that was analysed
 same() {
@@ -157,11 +179,10 @@ same() {
         touch -r "$from/$4" "./$4"
     fi
 }
-# no_more_than COUNT: verifies that the store has no new files, apart from settings files
+# no_more_than COUNT: verifies that the store has no other files than COUNT verified ones and the spared ones
 no_more_than() {
-    # No name contains two slashes, so each line that starts with .// is one file, even if names contain newlines.
-    [ "$(files_in_store ! -name '*.conf' ! -name '*.properties' ! -name '*.toml' -print | grep -c '^\.//')" -le "$1" ] || stop "The store differs from the one that was analysed: it has more files now. Generate the script again, and remove$made"
-    [ -n "$keeps_holes" ] || files_in_store \( -name '*.conf' -o -name '*.properties' -o -name '*.toml' \) -exec sh -c 'for file; do [ -e "$0/$file" ] || { mkdir -p "$0/${file%/*}" && cp -Lp "$file" "$0/$file"; } || exit; done' "$to" {} +
+    [ "$(count_files .)" -le $(($1 + spared)) ] || stop "The store differs from the one that was analysed: it has more files now, which could change the repair. Generate the script again from all of them, and remove$made"
+    [ -n "$keeps_holes" ] || files_in . \( -name '*.conf' -o -name '*.properties' -o -name '*.toml' \) -exec sh -c 'for file; do [ -e "$0/$file" ] || { mkdir -p "$0/${file%/*}" && cp -Lp "$file" "$0/$file"; } || exit; done' "$to" {} +
     # The original may be write-protected, but the repair and the broker write to the copy.
     chmod -R u+w .
     what='A repair step failed. Is the disk full?'

@@ -15,6 +15,7 @@ use storescope_model::facts;
 use storescope_model::result::plan::{ExpectedPlanResult, Plan};
 use storescope_view::navigation::route::{Navigation, View};
 use storescope_view::report::script::{FILE, Script};
+use storescope_view::results::downloads::{is_whole_store, lacks_files_for_script};
 use storescope_view::results::plans as plan_text;
 use storescope_view::results::startup_time;
 use storescope_view::summary::Invocation;
@@ -89,6 +90,7 @@ pub fn PlansView(props: &BackgroundRunProps) -> Html {
 fn route_opens_best_script(view: &ViewProps) -> bool {
     let best = view.repair_plans().and_then(|plans| plans.get(BEST_PLAN));
     best.is_some_and(|plan| has_script(plan, view))
+        && !lacks_files_for_script(&view.loaded.outcome)
         && view.route.filter(View::Plans) == SCRIPT_FILTER
 }
 
@@ -203,8 +205,10 @@ impl PlanCard<'_> {
                 if has_script(plan, view) {
                     <div class="row">
                         { self.render_timeline_button(view) }
-                        { self.render_script_button(open_script, props) }
-                        { self.render_archive_control(props) }
+                        { render_missing_files(view).unwrap_or_else(|| self.render_script_button(open_script, props)) }
+                        if is_whole_store(&view.loaded.outcome, Some(self.plans)) {
+                            { self.render_archive_control(props) }
+                        }
                     </div>
                     if **open_script == Some(self.index) { { self.render_script(props) } }
                 }
@@ -419,6 +423,13 @@ fn render_repair_command(view: &ViewProps) -> Html {
         .language
         .sentence(keys::PLANS_REPAIR, &facts! { options = Fact::word(flags) });
     html! { <p id="repair-command">{ sentence::render_sentence(&usage) }</p> }
+}
+
+/// Asks for the files without which there is no script, if the input lacks any.
+pub(super) fn render_missing_files(view: &ViewProps) -> Option<Html> {
+    let text = (view.language).sentence(keys::PLANS_SCRIPT_NEEDS_FILES, &facts! {});
+    lacks_files_for_script(&view.loaded.outcome)
+        .then(|| html! { <p class="needs-files">{ sentence::render_sentence(&text) }</p> })
 }
 
 pub(super) fn render_script_usage(view: &ViewProps) -> Html {

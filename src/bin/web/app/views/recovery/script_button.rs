@@ -1,6 +1,6 @@
 //! The button that downloads the advised plan as a script.
 
-use super::plans::render_script_usage;
+use super::plans::{render_missing_files, render_script_usage};
 use crate::app::views::ViewProps;
 use crate::app::views::compare::background_runs::script_query;
 use crate::app::views::widgets::download::download_text;
@@ -22,6 +22,9 @@ enum ScriptState {
 pub fn ScriptButton(view: &ViewProps) -> Html {
     let language = view.language;
     let state = use_state(|| ScriptState::Idle);
+    if let Some(request) = render_missing_files(view) {
+        return request;
+    }
     let onclick = {
         let (state, view) = (state.clone(), view.clone());
         move |_: MouseEvent| {
