@@ -395,6 +395,7 @@ impl Route {
             STARTUP_TIME => options.at = value.parse().ok(),
             REPLICAS => options.replicas = value.parse().ok().filter(|copies| *copies > 0),
             MARKER => options.has_no_marker = value == NO_MARKER,
+            BACKUP => options.has_no_backup = value == NO_BACKUP,
             USER => options.user = value.parse().ok(),
             DISK_USAGE => options.disk_usage = value.parse().ok().filter(|used| *used <= 100),
             FILE_SETTINGS => options.file_settings = serde_json::from_str(value).ok(),
@@ -500,6 +501,7 @@ impl FragmentBuilder {
         self.add_optional(STARTUP_TIME, options.at);
         self.add_optional(REPLICAS, options.replicas);
         self.add_optional(MARKER, options.has_no_marker.then_some(NO_MARKER));
+        self.add_optional(BACKUP, options.has_no_backup.then_some(NO_BACKUP));
         self.add_optional(USER, options.user);
         self.add_optional(DISK_USAGE, options.disk_usage);
         if !options.topics.is_empty()
@@ -533,6 +535,8 @@ const REPLICAS: &str = "replicas";
 /// The URL parameter and its value that say that the store has no shutdown marker.
 const MARKER: &str = "marker";
 const NO_MARKER: &str = "none";
+const BACKUP: &str = "backup";
+const NO_BACKUP: &str = "none";
 /// The URL parameter for the usage of the broker's disk, in percent.
 const DISK_USAGE: &str = "disk-usage";
 /// The URL parameter for the per-topic settings.
@@ -692,6 +696,7 @@ mod tests {
                             replicas: chosen.as_ref().map(|_| 3),
                             disk_usage: chosen.as_ref().map(|_| 92),
                             has_no_marker: chosen.is_some(),
+                            has_no_backup: chosen.is_some(),
                             user: chosen.as_ref().map(|_| "3000:0".parse().unwrap()),
                             edits: vec![Edit::delete(StorePath::new("abort & \"%\" 商店"))],
                             actions: vec![SimulatedWriteOrFault::Delete {

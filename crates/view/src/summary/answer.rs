@@ -44,6 +44,8 @@ pub enum OtherPremise {
     /// The node with this ID will never return.
     Gone(String),
     HostsStayedUp,
+    /// There is no backup, as with `--backup none`.
+    NoBackup,
 }
 
 /// What becomes of the steps if an assumption is wrong.
@@ -77,6 +79,10 @@ impl Choice {
     pub fn route_with_reply(&self, route: &Route, is_yes: bool, can_analyse_again: bool) -> Route {
         let mut next = route.clone();
         next.answers.denied.remove(&self.id);
+        // The question stays if the broker cannot serve without a backup, so it is denied as well.
+        if self.other_premise == Some(OtherPremise::NoBackup) && can_analyse_again {
+            next.asked.has_no_backup = !is_yes;
+        }
         match &self.other_premise {
             _ if is_yes == self.assumes_yes => {}
             Some(OtherPremise::HostsStayedUp) => next.answers.cluster.hosts_stayed_up = true,

@@ -131,6 +131,7 @@ fn describe_question(context: &SummaryContext<'_>, question: &Question) -> OpenQ
         other_premise: match (question.assumption, basis.role.id.as_str()) {
             (Assumption::Role, node_roles::UNKNOWN) => Some(OtherPremise::Replicas(2)),
             (Assumption::HasReplica, _) => Some(OtherPremise::Replicas(1)),
+            (Assumption::HasCopy, _) => Some(OtherPremise::NoBackup),
             _ => None,
         },
         id: text,

@@ -109,8 +109,8 @@ fn the_repaired_state_exports_only_what_stays_lost() -> Result<()> {
     let export = || -> Result<u64> {
         browser.click("#export")?;
         browser.export("messages", "lost")?;
-        browser.wait_for_element("#messages-saved")?;
-        let count = browser.data("#messages-saved", "count")?.parse()?;
+        browser.wait_for_element(".messages-saved")?;
+        let count = browser.data(".messages-saved", "count")?.parse()?;
         browser.click("#export-close")?;
         Ok(count)
     };
@@ -125,4 +125,18 @@ fn the_repaired_state_exports_only_what_stays_lost() -> Result<()> {
     browser.wait_for_element("#lost-as-it-is[aria-pressed=true]")?;
     assert!(!browser.hash()?.contains("state=repaired"));
     Ok(())
+}
+
+#[test]
+fn a_store_without_a_backup_is_analysed_as_with_that_option() -> Result<()> {
+    let site = stores::recorded("advice/operations", "kafka-remote-metadata-gap")?;
+    let browser = stores::open_at_startup_time(&site.0)?;
+    let assumed = browser.text("#fix")?;
+    browser.click("#reply-no")?;
+    browser.wait_for_hash("backup=none")?;
+    browser.wait_for_element("#backup-switch")?;
+    leave_and_return(&browser)?;
+    assert_ne!(browser.text("#fix")?, assumed);
+    browser.fill("#backup-switch", "")?;
+    browser.wait_for("the first steps", |it| Ok(it.text("#fix")? == assumed))
 }

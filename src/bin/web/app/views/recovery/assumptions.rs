@@ -23,6 +23,7 @@ pub fn render_assumptions(view: &ViewProps, summary: Option<&Summary>) -> Html {
             if summary.is_some() {
                 { render_replicas(view, &basis) }
                 { render_startup_time(view, &basis) }
+                { render_lack_of_backup(view) }
             }
         </div>
     }
@@ -79,6 +80,26 @@ fn render_replicas(view: &ViewProps, basis: &Basis) -> Html {
             value={chosen.map(|copies| copies.to_string()).unwrap_or_default()}
             is_decisive={role.is_decisive} is_fixed={!view.loaded.has_file_contents()} />
     }
+}
+
+/// This is the page's `--backup none`, with the way back to the assumption.
+fn render_lack_of_backup(view: &ViewProps) -> Option<Html> {
+    let mut route = view.route.clone();
+    if !std::mem::take(&mut route.asked.has_no_backup) {
+        return None;
+    }
+    route.answers.denied.remove(keys::QUESTION_HAS_COPY);
+    let choose = (view.on_navigate).reform(move |_| Navigation::To(Box::new(route.clone())));
+    let text = |key| view.language.text(key);
+    let options = [
+        ("", keys::ASSUMES_BACKUP),
+        ("none", keys::ASSUMES_NO_BACKUP),
+    ];
+    let options = Vec::from(options.map(|(value, key)| (value.to_owned(), text(key).to_owned())));
+    Some(html! {
+        <Choice id="backup-switch" label={text(keys::ASSUMES_BACKUP)} {options} value="none" {choose}
+            is_decisive=true is_fixed=false />
+    })
 }
 
 /// Renders the user's answers about the nodes, each with the way back to the assumption.

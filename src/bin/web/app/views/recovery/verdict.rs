@@ -53,13 +53,16 @@ fn remove_remedy(summary: &mut Summary, language: Language) {
 /// Returns the options with which the command line analyses the store as the page has.
 fn invocation(view: &ViewProps) -> Invocation {
     let asked = &view.loaded.options;
-    let of_capsule = (view.loaded.summary.conf.as_ref()).and_then(|conf| conf.replicas);
+    let conf = view.loaded.summary.conf.as_ref();
+    let of_capsule = conf.and_then(|conf| conf.replicas);
+    let has_no_backup = asked.has_no_backup || conf.is_some_and(|conf| conf.has_no_backup);
     let basis = Basis::of(&view.loaded.outcome, view.repair_plans());
     let settings_file = basis.settings.facts.get("name").map(ToString::to_string);
     let chosen_time = asked.at.filter(|_| view.loaded.is_users_live_store());
     let options = [
         ("--broker", asked.release.clone()),
         ("--conf", settings_file),
+        ("--backup", has_no_backup.then(|| "none".to_owned())),
         ("--at", chosen_time.map(|time| time.to_string())),
         (
             "--replicas",
