@@ -1,100 +1,13 @@
 //! The reader of a capsule or a report gets the result that its author saw.
 
+use super::author::{Author, NOW_MS};
 use crate::Analysis;
-use crate::worker::{RequestHandler, WorkerHost};
-use analysed::views::report_options;
-use analysed::{case, recovery_options, store_of};
-use std::cell::{Cell, RefCell};
-use std::rc::Rc;
-use storescope_bytes::store::{Store, StorePath};
-use storescope_language::Language;
-use storescope_model::broker::RecoveryOptions;
+use storescope_bytes::store::StorePath;
 use storescope_model::lab_action::SimulatedWriteOrFault;
-use storescope_view::protocol::{Answer, Question, Request, Response};
+use storescope_view::protocol::{Answer, Question};
 use storescope_view::report::{Figure, Format};
 
 const DAMAGED: &str = "crash-crc-last-file";
-const NOW_MS: i64 = 1_700_100_000_000;
-
-struct Host {
-    case: &'static str,
-    now_ms: Cell<i64>,
-    answered: RefCell<Option<(Answer, Vec<u8>)>>,
-    lost: Cell<Option<u64>>,
-}
-
-impl WorkerHost for Host {
-    type File = Vec<u8>;
-
-    fn input_files(&self) -> Result<Store, String> {
-        Ok(store_of(case(self.case).store()))
-    }
-
-    fn prefetch_input_files(&self) {}
-
-    fn send_response(&self, response: &Response, file: Option<Vec<u8>>) {
-        match response {
-            Response::Answered { answer, .. } => {
-                self.answered
-                    .replace(Some((answer.clone(), file.unwrap_or_default())));
-            }
-            Response::Counted { losses, .. } => self.lost.set(losses.map(|count| count.lost())),
-            _ => {}
-        }
-    }
-
-    fn now_ms(&self) -> i64 {
-        self.now_ms.replace(self.now_ms.get() + 1)
-    }
-
-    fn used_memory_bytes(&self) -> f64 {
-        0.0
-    }
-}
-
-/// The page of someone who has opened their own store.
-struct Author(Rc<Host>, RequestHandler<Host>);
-
-impl Author {
-    fn new(name: &'static str, choose: impl FnOnce(&mut RecoveryOptions)) -> Self {
-        let host = Rc::new(Host {
-            case: name,
-            now_ms: NOW_MS.into(),
-            answered: RefCell::default(),
-            lost: Cell::default(),
-        });
-        let mut asked = recovery_options(&case(name));
-        asked.at = None;
-        choose(&mut asked);
-        let mut worker = RequestHandler::new(host.clone());
-        worker.answer(Request::RecoverNow { asked }, "").unwrap();
-        Self(host, worker)
-    }
-
-    fn ask(&mut self, question: Question) -> (Answer, Vec<u8>) {
-        self.1.answer(Request::Ask { id: 1, question }, "").unwrap();
-        self.0.answered.take().unwrap()
-    }
-
-    fn report(&mut self, format: Format, figures: Vec<Figure>) -> String {
-        let options = report_options(format, Language::English);
-        match self.ask(Question::ReportWithFigures { options, figures }).0 {
-            Answer::Report(text) => text,
-            other => panic!("{other:?}"),
-        }
-    }
-
-    /// Saves a capsule, and opens it as its reader does.
-    fn share(&mut self, with_names: bool) -> Analysis {
-        let (_, zip) = self.ask(Question::Capsule {
-            with_names,
-            page: None,
-        });
-        let mut files = Store::new("case.zip");
-        files.insert(StorePath::new("case.zip"), Rc::new(zip));
-        Analysis::from_files(files, &RecoveryOptions::default(), &mut drop).unwrap()
-    }
-}
 
 fn commands(reader: &Analysis) -> String {
     let steps = reader.advice().unwrap().unwrap().steps.into_iter();
@@ -153,7 +66,7 @@ fn a_simulation_keeps_the_authors_losses_and_has_no_commands() {
         file: StorePath::new(path),
     });
     let mut author = Author::new("crash-intact", |asked| asked.actions = actions.into());
-    let lost = author.0.lost.get();
+    let lost = author.lost();
     assert!(lost > Some(0));
     for with_names in [true, false] {
         let reader = author.share(with_names);
