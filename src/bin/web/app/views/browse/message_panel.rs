@@ -5,11 +5,10 @@ use crate::app::views::ViewProps;
 use crate::app::views::widgets::byte_fields::format_field_value;
 use crate::app::views::widgets::clipboard;
 use storescope_bytes::decode::Value;
-use storescope_bytes::decode::num::long_of;
-use storescope_language::{Language, keys, numbers};
+use storescope_language::{Language, keys};
 use storescope_model::contents::rows::{MessageDetails, PayloadPart};
 use storescope_model::facts;
-use storescope_view::browse::{byte_rows, payload};
+use storescope_view::browse::payload;
 use storescope_view::common::broker_terms;
 use yew::prelude::*;
 
@@ -216,25 +215,14 @@ fn render_json(bytes: &[u8], id: String, props: &ViewProps) -> Html {
 }
 
 fn render_hex_dump(part: &PayloadPart, bytes: &[u8], id: &str) -> Html {
-    const MAX_HEX_BYTES: usize = 8 << 10;
-    let bytes = bytes.get(..MAX_HEX_BYTES).unwrap_or(bytes);
-    let rows = byte_rows::rows_of_width(16, part.at.unwrap_or(0), bytes, None);
+    let [offsets, digits, letters] = payload::hex_columns(part.at.unwrap_or(0), bytes);
     html! {
         <div class="hex wide" id={id.to_owned()} tabindex="0">
-            { for rows.iter().map(|row| html! {
-                <div class="row">
-                    <span class="at"
-                          title={numbers::offset(long_of(row.offset))}>
-                        { format!("{:08x}", row.offset) }
-                    </span>
-                    <span class="hexes">
-                        { for row.runs.iter().map(|run| html! {
-                            <span class="run">{ &run.hex }</span>
-                        }) }
-                    </span>
-                    <span class="ascii">{ &row.text }</span>
-                </div>
-            }) }
+            <div class="row">
+                <span class="at">{ offsets }</span>
+                <span class="hexes">{ digits }</span>
+                <span class="ascii">{ letters }</span>
+            </div>
         </div>
     }
 }
