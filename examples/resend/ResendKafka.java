@@ -22,7 +22,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  * <pre>java -cp "$KAFKA_HOME/libs/*" ResendKafka.java localhost:9092 lost.jsonl</pre>
  *
  * <p>A record keeps its key, value, headers, timestamp and compression, and its partition if the
- * topic still has it. It gets a new offset. Records of undecided transactions are skipped.
+ * topic still has it. It gets a new offset. Records of undecided transactions are skipped, and so
+ * are the rows of a saved list that have the member {@code skip}.
  */
 public final class ResendKafka {
     private static final ObjectMapper JSON = mapper();
@@ -72,12 +73,17 @@ public final class ResendKafka {
         var failure = new AtomicReference<String>();
         long number = 0;
         long undecided = 0;
+        long labelled = 0;
         try (var lines = new BufferedReader(new InputStreamReader(input, StandardCharsets.UTF_8))) {
             String text;
             while (failure.get() == null && (text = lines.readLine()) != null) {
                 String where = "Line " + ++number + " was not sent: ";
                 try {
                     JsonNode line = JSON.readTree(text);
+                    if (line.has("skip")) {
+                        labelled++;
+                        continue;
+                    }
                     if (line.has("transaction")) {
                         undecided++;
                         continue;
@@ -106,7 +112,8 @@ public final class ResendKafka {
         if (failure.get() != null) {
             exit(failure.get() + "\nOther lines up to line " + number + " may have been sent.");
         }
-        System.out.println("Sent: " + (number - undecided) + ". Undecided, skipped: " + undecided);
+        System.out.println("Sent: " + (number - undecided - labelled) + ". Undecided, skipped: "
+            + undecided + ". Labelled, skipped: " + labelled);
     }
 
     /** The broker's size limit applies after compression, so a record may need its codec to fit. */

@@ -22,7 +22,8 @@ import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
  * <pre>java -cp "$ROCKETMQ_HOME/lib/*" ResendRocketMq.java localhost:9876 lost.jsonl</pre>
  *
  * <p>A message keeps its id, keys, tag, flag, user properties, body and broker, and its queue id if
- * the topic still has it. It gets new timestamps. Messages of undecided transactions are skipped.
+ * the topic still has it. It gets new timestamps. Messages of undecided transactions are skipped,
+ * and so are the rows of a saved list that have the member {@code skip}.
  * A third argument names the broker, in place of the {@code brokerName} of each line.
  */
 public final class ResendRocketMq {
@@ -59,12 +60,15 @@ public final class ResendRocketMq {
         producer.start();
         long sent = 0;
         long undecided = 0;
+        long labelled = 0;
         long compressed = 0;
         try (var lines = new BufferedReader(new InputStreamReader(input, StandardCharsets.UTF_8))) {
             for (String text = lines.readLine(); text != null; text = lines.readLine()) {
                 Map<?, ?> line = parse(text);
                 Object broker = arguments.length == 3 ? arguments[2] : line.get("brokerName");
-                if (line.containsKey("transaction")) {
+                if (line.containsKey("skip")) {
+                    labelled++;
+                } else if (line.containsKey("transaction")) {
                     undecided++;
                 } else if (line.containsKey("compressed")) {
                     compressed++;
@@ -80,13 +84,13 @@ public final class ResendRocketMq {
                 }
             }
         } catch (Exception error) {
-            long number = sent + undecided + compressed + 1;
+            long number = sent + undecided + labelled + compressed + 1;
             exit("Stopped at line " + number + ". The lines before it are done. " + error
                 + (error.getCause() == null ? "" : "\n" + error.getCause()));
         }
         producer.shutdown();
         System.out.println("Sent: " + sent + ". Undecided, skipped: " + undecided
-            + ". Not decompressed, skipped: " + compressed);
+            + ". Not decompressed, skipped: " + compressed + ". Labelled, skipped: " + labelled);
     }
 
     /**

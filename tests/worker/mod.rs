@@ -1,6 +1,8 @@
 //! The page's worker and the command line must agree on every recorded store, when the page
 //! takes the startup time from its clock.
 
+mod saved_lists;
+
 use crate::support::incidents::{incident, json};
 use crate::support::scratch::{cases, with_fixed_disk_usage};
 use rayon::prelude::*;

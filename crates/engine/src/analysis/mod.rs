@@ -8,6 +8,7 @@
 //! | `compare` | Compares two startups, and the logs and consumer offsets of several nodes. |
 //! | `diagnosis` | Builds the diagnosis once, and writes it into the outcome. |
 //! | `evidence` | Collects all answers for a report or a capsule. |
+//! | `export` | Exports each message once, across filters and files. |
 //! | `guard` | Judges an unattended startup, without searching for plans. |
 //! | `intact_messages` | Compares the intact messages before and after a plan. |
 //! | `log_map` | Finds the extent and the kind of the damage in each log. |
@@ -25,6 +26,7 @@ mod check;
 mod compare;
 pub(crate) mod diagnosis;
 mod evidence;
+pub mod export;
 mod guard;
 mod intact_messages;
 mod log_map;
@@ -70,7 +72,7 @@ use storescope_view::summary::Invocation;
 
 /// What a program needs to connect [`ClusterNode`]s across hosts. None of it opens a store.
 pub mod nodes {
-    pub use super::nodes_in_input::open_nodes_and_summaries;
+    pub use super::nodes_in_input::{open_nodes_and_summaries, open_saved_cluster};
     pub use super::summary_files::read_summaries;
 
     pub use crate::cluster::equalize::Equalizer;

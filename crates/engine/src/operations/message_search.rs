@@ -129,7 +129,8 @@ impl MessageSearch {
     /// Returns true if checksums decide which rows match. Otherwise the search skips them, because
     /// verifying one reads the entire message body.
     fn needs_checksums(&self) -> bool {
-        self.filter.only == Some(RowCategory::Wrong)
+        let mut filters = self.filter.with_alternatives().into_iter();
+        filters.any(|filter| filter.only == Some(RowCategory::Wrong))
     }
 
     /// Returns the row number of the search result that contains the byte at `place`, or `None` if

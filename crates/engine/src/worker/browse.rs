@@ -36,12 +36,17 @@ impl BrowseState {
         }
     }
 
+    /// Returns what the lists of `store` are read with.
+    pub fn context<'s>(&'s self, store: &'s Store) -> BrowseContext<'s> {
+        BrowseContext::of(store, &self.options, &self.recovered_log)
+    }
+
     /// Answers a browsing query on `store`, which holds the files before or after recovery. Any
     /// other kind of question is an error.
     pub fn answer(&mut self, store: &Store, question: Question) -> Result<Answer, WorkerError> {
         let options = &self.options;
         let broker = input::model_for(store, options);
-        let context = BrowseContext::of(store, options, &self.recovered_log);
+        let context = self.context(store);
         Ok(match question {
             Question::Find { filter, budget } => {
                 Answer::Find(self.resume_search(store, *filter, budget))

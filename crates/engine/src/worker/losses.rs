@@ -103,8 +103,7 @@ impl<'s> LossList<'s> {
         self.table.topics.top_by_losses(MAX_TOPICS)
     }
 
-    /// Writes the list for the producers. Like `losses --user-messages`, it omits the broker's own
-    /// records and aborted ones.
+    /// Writes every row that [`Self::rows`] lists for `filter`.
     pub fn export(
         self,
         filter: &LossFilter,
@@ -118,7 +117,7 @@ impl<'s> LossList<'s> {
         let mut top = notice.as_deref().into_iter().chain(format.head());
         let mut written = top.try_for_each(|line| writeln!(text, "{line}"));
         let write = &mut |run: Loss| {
-            if written.is_ok() && run.is_user_message() {
+            if written.is_ok() {
                 written = write_rows(text, format, run);
             }
         };

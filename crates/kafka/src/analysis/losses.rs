@@ -19,10 +19,11 @@ use super::offset_set::OffsetSet;
 use super::transactions::{
     TransactionHistory, TransactionOutcome, TransactionSpan, read_aborted_transactions,
 };
+use crate::contents::records::key_as_text;
 use crate::format::batch::MARKER_BYTES;
 use crate::format::index::AbortedTxn;
 use crate::format::layout::{self, DirSuffix};
-use crate::format::record::{DecodedRecords, Record, RecordError};
+use crate::format::record::{DecodedRecords, RecordError};
 use crate::ids;
 use crate::release::SegmentReadMode;
 use crate::startup::batches::{BatchReader, LocatedBatchHeader, max_records_in};
@@ -669,7 +670,7 @@ impl LossCollector<'_, '_> {
             self.emit_loss(Loss {
                 readable: !is_blocked_by_own_batch,
                 store_timestamp: Some(record.timestamp).filter(|time| *time >= 0),
-                keys: key_text(record),
+                keys: record.key.as_deref().map(key_as_text),
                 ..loss
             });
         }
@@ -764,9 +765,4 @@ fn stored_base(batch: &LocatedBatchHeader, decoded: &DecodedRecords) -> i64 {
         Some(record) if !batch.is_v2() => record.offset,
         _ => batch.offset,
     }
-}
-
-fn key_text(record: &Record) -> Option<String> {
-    let key = record.key.as_deref()?;
-    Some(String::from_utf8_lossy(key).into_owned())
 }

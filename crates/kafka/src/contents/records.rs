@@ -24,7 +24,7 @@ use storescope_bytes::decode::{FieldRow, FieldTree, Value, hex, java};
 use storescope_bytes::store::find::end_of_data;
 use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
 use storescope_model::Location;
-use storescope_model::broker::RecoveryOptions;
+use storescope_model::broker::{BrowseContext, RecoveryOptions};
 use storescope_model::contents::filter::{Filter, RecordBytes};
 use storescope_model::contents::rows::{
     Batch, BatchRecord, Explanation, InternalRecord, LogScanProgress, MessageDetails, MessageRow,
@@ -48,6 +48,28 @@ pub fn search(
     budget: u64,
     on_match: &mut dyn FnMut(ScanPosition, u64, &MessageRow) -> bool,
 ) -> Result<LogScanProgress, ReadError> {
+    let contents = BrowseContext::of(store, options, recovered);
+    search_with_records(
+        contents,
+        filter,
+        from,
+        budget,
+        &mut |position, bytes, row, _| on_match(position, bytes, row),
+    )
+}
+
+/// The batch and the complete record of a row, unless the row has no record.
+pub(crate) type RowSource<'r> = Option<(&'r LocatedBatchHeader, &'r Record)>;
+
+/// Like [`search`], and also passes each row's record to `on_match`.
+pub(crate) fn search_with_records(
+    contents: BrowseContext<'_>,
+    filter: &Filter,
+    from: ScanPosition,
+    budget: u64,
+    on_match: &mut dyn FnMut(ScanPosition, u64, &MessageRow, RowSource<'_>) -> bool,
+) -> Result<LogScanProgress, ReadError> {
+    let (store, options, recovered) = (contents.store, contents.asked, contents.known);
     let diagram = SegmentDiagramLayout::new(store);
     let segments = list_segment_files(store, options);
     let sizes = segments.iter().map(|segment| segment.file.size());
@@ -68,9 +90,9 @@ pub fn search(
         };
         let resume_at = if index == from.file { from.pos } else { 0 };
         let scan_position = |pos| ScanPosition { file: index, pos };
-        let mut emit_row = |position, row: &MessageRow| {
+        let mut emit_row = |position, row: &MessageRow, source: RowSource<'_>| {
             let scanned_bytes = bytes_before.saturating_add(position);
-            on_match(scan_position(position), scanned_bytes, row)
+            on_match(scan_position(position), scanned_bytes, row, source)
         };
         let stopped_at =
             builder.search_segment(store, segment, resume_at, &mut budget_left, &mut emit_row)?;
@@ -132,7 +154,7 @@ impl RecordRowBuilder<'_> {
         segment: &SegmentFile<'_>,
         resume_at: u64,
         budget_left: &mut u64,
-        emit_row: &mut dyn FnMut(u64, &MessageRow) -> bool,
+        emit_row: &mut dyn FnMut(u64, &MessageRow, RowSource<'_>) -> bool,
     ) -> Result<Option<u64>, ReadError> {
         let Some(range) = self
             .filter
@@ -153,7 +175,8 @@ impl RecordRowBuilder<'_> {
             if *budget_left == 0 {
                 return Ok(Some(position));
             }
-            let mut emit = |row: &MessageRow| emit_row(position, row);
+            let mut emit =
+                |row: &MessageRow, source: RowSource<'_>| emit_row(position, row, source);
             let (wants_more, length) = match segment.next_item(&mut batches, &mut finder)? {
                 SegmentItem::Batch(batch) => {
                     let is_before_range = batch.end() <= *range.start();
@@ -180,9 +203,9 @@ impl RecordRowBuilder<'_> {
     fn emit_if_matching(
         &self,
         row: &MessageRow,
-        emit: &mut dyn FnMut(&MessageRow) -> bool,
+        emit: &mut dyn FnMut(&MessageRow, RowSource<'_>) -> bool,
     ) -> bool {
-        !self.filter.matches_row(row, |_| None) || emit(row)
+        !self.filter.matches_row(row, |_| None) || emit(row, None)
     }
 
     fn build_row(&self, place: Location, what: RowContent, wrong: Vec<Explanation>) -> MessageRow {
@@ -224,7 +247,7 @@ impl RecordRowBuilder<'_> {
         &self,
         batches: &mut BatchReader<'_>,
         batch: &LocatedBatchHeader,
-        emit: &mut dyn FnMut(&MessageRow) -> bool,
+        emit: &mut dyn FnMut(&MessageRow, RowSource<'_>) -> bool,
     ) -> Result<bool, ReadError> {
         let mut defects = self.validation_errors(batches, batch)?;
         let DecodedRecords { records, fault } = decode_batch_records(batches, batch)?;
@@ -241,7 +264,7 @@ impl RecordRowBuilder<'_> {
                 value: record.value.as_deref(),
                 headers: &record.headers,
             };
-            if self.filter.matches_record(&row, bytes) && !emit(&row) {
+            if self.filter.matches_record(&row, bytes) && !emit(&row, Some((batch, record))) {
                 return Ok(false);
             }
         }
@@ -315,7 +338,7 @@ fn record_preview(
     batch: &Batch,
     internal_kind: Option<InternalRecordKind>,
 ) -> BatchRecord {
-    let preview_text = |bytes: &[u8]| key_or_value_preview(bytes).text;
+    let preview_text = |bytes: &[u8]| key_or_value_preview(bytes).shown();
     let headers = record
         .headers
         .iter()
@@ -393,8 +416,7 @@ pub(crate) fn key_or_value_preview(bytes: &[u8]) -> TextPrefix {
             .and_then(|valid| std::str::from_utf8(valid).ok()),
         Err(_) => None,
     };
-    let is_text = |text: &&str| !text.contains(|c: char| c.is_control() && !c.is_whitespace());
-    let text = match text.filter(is_text) {
+    let text = match text.filter(|text| is_printable(text)) {
         Some(text) => text.to_owned(),
         None => {
             format!("0x{}", hex(bytes.get(..DIGITS).unwrap_or(bytes)))
@@ -404,6 +426,18 @@ pub(crate) fn key_or_value_preview(bytes: &[u8]) -> TextPrefix {
         text,
         bytes: u64_of(bytes.len()),
     }
+}
+
+/// Like [`key_or_value_preview`], with every byte.
+pub(crate) fn key_as_text(bytes: &[u8]) -> String {
+    match std::str::from_utf8(bytes) {
+        Ok(text) if is_printable(text) => text.to_owned(),
+        _ => format!("0x{}", hex(bytes)),
+    }
+}
+
+fn is_printable(text: &str) -> bool {
+    !text.contains(|c: char| c.is_control() && !c.is_whitespace())
 }
 
 /// Returns the details of the record at a location: its fields, its batch's header, and its
@@ -567,6 +601,10 @@ mod tests {
     fn binary_data_is_shown_in_hex() {
         assert_eq!(key_or_value_preview(b"key-1").text, "key-1");
         assert_eq!(key_or_value_preview(&[0, 0, 0, 42]).text, "0x0000002a");
+        let binary = key_or_value_preview(&[0xff; 30]).shown();
+        assert_eq!(binary, format!("0x{}…", "ff".repeat(24)));
+        assert_eq!(key_or_value_preview(&[0xff]).shown(), "0xff");
+        assert_eq!(key_as_text(&[0xff; 30]), format!("0x{}", "ff".repeat(30)));
         let long = "é".repeat(100);
         let cut = key_or_value_preview(long.as_bytes());
         assert_eq!((cut.text.chars().count(), cut.bytes), (80, 200));

@@ -28,7 +28,8 @@ use storescope_model::broker::salvage::{
     ExportSelection, ExportSummary, GroupIdentity, LogCopies, LoggedFailure, Salvager,
 };
 use storescope_model::broker::staging::Staging;
-use storescope_model::broker::{RecoveryOptions, RecoveryResult};
+use storescope_model::broker::{BrowseContext, RecoveryOptions, RecoveryResult};
+use storescope_model::contents::filter::Filter;
 use storescope_model::contents::log_records::{LogPoint, LogRecord};
 use storescope_model::contents::replicas::ReplicaState;
 use storescope_model::facts;
@@ -52,6 +53,17 @@ impl Salvager for KafkaSalvager {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<ExportSummary, ReadError> {
         export::export(store, started, options, selection, line, progress)
+    }
+
+    fn export_rows(
+        &self,
+        contents: BrowseContext<'_>,
+        started: &RecoveryResult,
+        filter: &Filter,
+        line: &mut dyn FnMut(&str),
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<ExportSummary, ReadError> {
+        export::rows::export(contents, started, filter, line, progress)
     }
 
     fn znode_script(&self, store: &Store, options: &RecoveryOptions) -> Result<String, ReadError> {
@@ -168,6 +180,10 @@ impl Salvager for KafkaSalvager {
 
     fn uses_file(&self, path: &StorePath) -> bool {
         super::open::file_use::is_used_file(path)
+    }
+
+    fn dispensable_entries(&self, _directory: &Store) -> Vec<StorePath> {
+        vec![StorePath::new(LOCK)]
     }
 
     fn is_foreign_entry(&self, _store: &Store, path: &StorePath) -> bool {

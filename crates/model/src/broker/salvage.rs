@@ -4,7 +4,7 @@
 use super::repaired_copy::CopyLayout;
 use super::replication::{LogFiles, Membership, QuorumCopy};
 use super::staging::Staging;
-use super::{RecoveryOptions, RecoveryResult};
+use super::{BrowseContext, RecoveryOptions, RecoveryResult};
 use crate::contents::filter::Filter;
 use crate::contents::log_records::{LogPoint, LogRecord};
 use crate::contents::replicas::{IdentityKind, ReplicaState};
@@ -32,6 +32,20 @@ pub trait Salvager {
         line: &mut dyn FnMut(&str),
         progress: &mut dyn FnMut(Progress),
     ) -> Result<ExportSummary, ReadError>;
+
+    /// Passes every row that `search_messages` finds for `filter` to `line`, in the format of
+    /// [`Self::export`]. A row that must not be sent again has the member `skip`.
+    fn export_rows(
+        &self,
+        contents: BrowseContext<'_>,
+        _started: &RecoveryResult,
+        _filter: &Filter,
+        _line: &mut dyn FnMut(&str),
+        _progress: &mut dyn FnMut(Progress),
+    ) -> Result<ExportSummary, ReadError> {
+        let why = "this broker's lists cannot be saved";
+        Err(ReadError::of_file(contents.store.name(), why))
+    }
 
     /// Returns a shell script that writes the store's topics into an empty ZooKeeper.
     fn znode_script(&self, store: &Store, _options: &RecoveryOptions) -> Result<String, ReadError> {
@@ -164,6 +178,17 @@ pub trait Salvager {
         true
     }
 
+    /// Returns the files and folders that a partial copy of this `directory` may lack, because no
+    /// repair of the other files depends on them.
+    fn dispensable_entries(&self, _directory: &Store) -> Vec<StorePath> {
+        Vec::new()
+    }
+
+    /// Returns true if a change to this file can make recovery read older log files.
+    fn decides_scan_start(&self, _path: &StorePath) -> bool {
+        false
+    }
+
     /// Returns true for a file or folder among the broker's own whose content it never reads, such
     /// as an operator's backup.
     fn is_foreign_entry(&self, _store: &Store, _path: &StorePath) -> bool {
@@ -224,6 +249,9 @@ pub struct ExportSummary {
     /// original.
     #[serde(default)]
     pub rescued: u64,
+    /// Rows of a saved list that must not be sent again. They are not among the `exported` ones.
+    #[serde(default)]
+    pub skipped: u64,
 }
 
 impl ExportSummary {

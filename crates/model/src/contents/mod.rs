@@ -13,6 +13,7 @@ pub mod node_report;
 pub mod repaired;
 pub mod replicas;
 pub mod rows;
+pub mod saved_rows;
 
 use crate::Location;
 use serde::{Deserialize, Serialize};

@@ -53,6 +53,7 @@ pub struct Loss {
     /// The store time in Unix milliseconds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub store_timestamp: Option<i64>,
+    /// The keys of a message, or the key of a record. A binary key is `0x` and its hex digits.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub keys: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -23,7 +23,8 @@ use storescope_model::broker::replication::Membership;
 use storescope_model::broker::salvage::{
     ExportSelection, ExportSummary, GroupIdentity, LogCopies, LoggedFailure, Salvager,
 };
-use storescope_model::broker::{RecoveryOptions, RecoveryResult};
+use storescope_model::broker::{BrowseContext, RecoveryOptions, RecoveryResult};
+use storescope_model::contents::filter::Filter;
 use storescope_model::contents::log_records::{LogPoint, LogRecord};
 use storescope_model::contents::replicas::{IdentityKind, ReplicaState};
 use storescope_model::facts;
@@ -49,6 +50,17 @@ impl Salvager for RocketMqSalvager {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<ExportSummary, ReadError> {
         export::export(store, started, options, selection, line, progress)
+    }
+
+    fn export_rows(
+        &self,
+        contents: BrowseContext<'_>,
+        started: &RecoveryResult,
+        filter: &Filter,
+        line: &mut dyn FnMut(&str),
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<ExportSummary, ReadError> {
+        export::rows::export(contents, started, filter, line, progress)
     }
 
     fn start_of_truncated_remains(&self, store: &Store) -> Result<Option<i64>, ReadError> {
@@ -185,6 +197,17 @@ impl Salvager for RocketMqSalvager {
 
     fn uses_file(&self, path: &StorePath) -> bool {
         super::open::file_use::is_used_file(path)
+    }
+
+    fn dispensable_entries(&self, directory: &Store) -> Vec<StorePath> {
+        // Only a process id in `abort` would show that a broker has run since, and has left this.
+        let abort = directory.get(&layout::abort_file());
+        let backup = (abort.filter(|file| file.size() > 0)).map(|_| StorePath::new("abort.bak"));
+        [layout::lock_file()].into_iter().chain(backup).collect()
+    }
+
+    fn decides_scan_start(&self, path: &StorePath) -> bool {
+        [layout::checkpoint_file(), layout::abort_file()].contains(path)
     }
 
     fn is_foreign_entry(&self, store: &Store, path: &StorePath) -> bool {

@@ -1,7 +1,7 @@
 //! The state of the queue and index views as it is written in a URL:
 //! `list:TopicA/0 image:reput offset:17 tags:"A || B"`.
 
-use super::message_filter::{format_term, split_terms};
+use super::filter_terms::{format_term, split_terms};
 use storescope_model::replay::trace::StoreSnapshotPoint;
 
 /// The selected queue or index file, and the pull or key query to run on it.

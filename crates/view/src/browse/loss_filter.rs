@@ -1,6 +1,7 @@
 //! Parses and edits the filter that the user types above the lost messages:
 //! `topic:Order* fate:cut is:readable time:2026-03-02`.
 
+use super::filter_terms::{has_term, retain_terms, split_terms};
 use super::message_filter::{self, FilterFields, MESSAGE_FIELDS, RECORD_FIELDS};
 use storescope_language::numbers;
 use storescope_model::contents::loss_table::LossFilter;
@@ -27,7 +28,7 @@ pub struct ParsedLossFilter {
 pub(crate) fn parse(text: &str) -> ParsedLossFilter {
     let mut parsed = ParsedLossFilter::default();
     let mut of_messages = Vec::new();
-    for word in message_filter::split_terms(text) {
+    for word in split_terms(text) {
         match word.split_once(':') {
             // These choose the list, and no rows in it.
             _ if [LOST, AFTER_STEPS].contains(&word.as_str()) => {}
@@ -38,16 +39,12 @@ pub(crate) fn parse(text: &str) -> ParsedLossFilter {
                 parsed.filter.fate = parse_fate(name)
             }
             Some(("fate" | "is" | "after", _)) => parsed.unknown.push(word),
-            Some(("partition", value)) => {
-                of_messages.push(message_filter::format_term("queue", value))
-            }
             // These need the bytes of a message, which a lost one may not have.
             Some((name, _)) if is_of_stored_only(name) => parsed.unknown.push(word),
-            Some((name, value)) => of_messages.push(message_filter::format_term(name, value)),
-            None => of_messages.push(word),
+            _ => of_messages.push(word),
         }
     }
-    let message = message_filter::parse(&of_messages.join(" "), LOSS_FIELDS);
+    let message = message_filter::parse_terms(of_messages, LOSS_FIELDS);
     parsed.filter.message = message.filter;
     parsed.unknown.extend(message.unknown);
     parsed
@@ -63,7 +60,7 @@ pub fn parse_for_view(text: &str, count: &LossCount) -> ParsedLossFilter {
 }
 
 fn is_of_stored_only(field: &str) -> bool {
-    !LOSS_FIELDS.contains(&field)
+    !LOSS_FIELDS.contains(&message_filter::field_named(field))
         && (MESSAGE_FIELDS.contains(&field) || RECORD_FIELDS.contains(&field))
 }
 
@@ -81,12 +78,8 @@ pub fn hour_term(ms: i64) -> String {
 
 /// Returns true if the filter `text` contains all the given terms.
 pub fn has_terms(text: &str, terms: &[String]) -> bool {
-    let words = message_filter::split_terms(text);
-    terms.iter().all(|word| {
-        message_filter::split_terms(word)
-            .iter()
-            .all(|one| words.contains(one))
-    })
+    let mut wanted = terms.iter().flat_map(|term| split_terms(term));
+    wanted.all(|term| has_term(text, &term))
 }
 
 /// Adds terms to the filter `text`, or removes them if `text` already contains them all. An added
@@ -96,16 +89,10 @@ pub fn toggle_terms(text: &str, terms: &[String]) -> String {
         ("is", _) => Some(word.to_owned()),
         (name, _) => Some(name.to_owned()),
     };
-    let others = message_filter::split_terms(text)
-        .into_iter()
-        .filter(|there| {
-            let mut names = terms.iter().map(|word| name(word));
-            names.all(|terms| terms != name(there))
-        });
-    let others = others.map(|there| match there.split_once(':') {
-        Some((name, value)) => message_filter::format_term(name, value),
-        None => there,
+    let others = retain_terms(text, |there| {
+        terms.iter().all(|term| name(term) != name(there))
     });
+    let others = Some(others).filter(|others| !others.is_empty()).into_iter();
     let added = terms.iter().filter(|_| !has_terms(text, terms)).cloned();
     others.chain(added).collect::<Vec<_>>().join(" ")
 }
@@ -156,7 +143,7 @@ mod tests {
     #[test]
     fn a_topic_and_an_hour_are_toggled_together() {
         let terms = [
-            message_filter::format_term("topic", "Orders"),
+            super::super::filter_terms::format_term("topic", "Orders"),
             hour_term(1_772_460_000_000),
         ];
         let text = toggle_terms("is:readable topic:Bills", &terms);

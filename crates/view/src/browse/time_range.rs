@@ -8,8 +8,9 @@ use storescope_bytes::decode::calendar::{DAY_MS, epoch_days_at_month_start};
 const SECOND_MS: i64 = 1000;
 
 /// Parses a UTC day, minute, second or millisecond, or a range of them, into Unix milliseconds.
-/// Plain digits are Unix milliseconds.
+/// Plain digits are Unix milliseconds. A time may also be written as the tables show it.
 pub fn parse_time_range(text: &str) -> Option<RangeInclusive<i64>> {
+    let text = &text.replace(" UTC", "").replace(' ', "T");
     let Some((from, to)) = text.split_once("..") else {
         return parse_time(text);
     };

@@ -7,6 +7,7 @@ use storescope_model::facts;
 /// Says how many messages were exported, and what to know before sending them again.
 pub fn sentences(summary: &ExportSummary, language: Language) -> Vec<Sentence> {
     let caveats = [
+        (keys::EXPORTED_SKIPPED, summary.skipped),
         (keys::EXPORTED_RESCUED, summary.rescued),
         (
             keys::EXPORTED_DESTROYED,

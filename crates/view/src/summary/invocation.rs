@@ -202,16 +202,6 @@ impl ShellCommand {
         self.words.iter().any(|word| word == AFTER_REPAIR)
     }
 
-    /// Returns true if the command exports every lost message, and no other.
-    pub fn exports_all_lost(&self) -> bool {
-        let has = |option| {
-            self.words
-                .iter()
-                .any(|word| word.split(' ').next() == Some(option))
-        };
-        self.subcommand == Some("export") && has("--lost") && !has("--filter") && !has("--except")
-    }
-
     pub(crate) fn output_file(&self) -> Option<&str> {
         let mut words = self.words.iter().rev();
         words.find_map(|word| Some(word.rsplit_once("-o ")?.1))

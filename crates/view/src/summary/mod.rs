@@ -25,6 +25,7 @@ mod problems;
 mod questions;
 mod sites;
 mod step;
+mod step_exports;
 mod steps;
 mod uncounted;
 mod warnings;
@@ -47,6 +48,7 @@ pub use placeholders::{describe_placeholders, store_placeholders};
 pub use problems::ListedCause;
 pub(crate) use step::steps_for_findings;
 pub use step::{DescribedStep, step};
+pub use step_exports::{StepExport, step_exports};
 
 use super::Tone;
 use super::common::broker_terms::broker_specific_text_key;

@@ -3,7 +3,7 @@
 use super::recovery::AfterRepairOptions;
 use crate::args::CommonArgs;
 use crate::exit::{EXIT_NO_STARTUP, EXIT_OK, attention_status, fail, usage_error};
-use crate::exported_set::{ExportedLine, ExportedSet};
+use crate::exported_set::read_export;
 use crate::input::open_store;
 use crate::output_options::KeptOutputOption;
 use crate::progress::{with_read_progress, with_streaming_progress};
@@ -13,11 +13,13 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 use storescope::types::SimulationError;
 use storescope_engine::Analysis;
+use storescope_engine::analysis::export::{ExportedLine, ExportedSet, export_each_once};
 use storescope_language::{Language, keys};
 use storescope_model::Outcome;
-use storescope_model::broker::salvage::{ExportSelection, ExportSummary};
+use storescope_model::broker::salvage::ExportSelection;
 use storescope_model::facts;
 use storescope_model::result::advice::AdvisedAction;
+use storescope_view::browse::message_export::ExportRequest;
 use storescope_view::browse::message_filter;
 use storescope_view::results::export;
 
@@ -58,7 +60,17 @@ pub struct ExportArgs {
 }
 
 impl ExportArgs {
-    pub fn run(self, language: Language) -> Result<ExitCode, String> {
+    fn request(&self) -> ExportRequest {
+        ExportRequest {
+            filters: self.filters.clone(),
+            only_lost: self.lost,
+            is_after_repair: self.startup.after_repair,
+        }
+    }
+
+    pub fn run(mut self, language: Language) -> Result<ExitCode, String> {
+        let request = self.request().with_options_of_filters();
+        (self.lost, self.startup.after_repair) = (request.only_lost, request.is_after_repair);
         if self.startup.after_repair && !self.lost {
             return Err("--after-repair selects among the lost messages; add --lost".to_owned());
         }
@@ -98,7 +110,7 @@ fn print_messages(
     };
     let mut seen = ExportedSet::default();
     let mut earlier = own.earlier_exports.iter();
-    if let Err(error) = earlier.try_for_each(|path| seen.read(path, args.language)) {
+    if let Err(error) = earlier.try_for_each(|path| read_export(path, &mut seen, args.language)) {
         return fail(&error);
     }
     let mut output = args.result_writer(EXIT_OK);
@@ -110,7 +122,10 @@ fn print_messages(
             written.insert(&message);
         }
     };
-    let summary = match export_each_once(own, args, analysis, &selections, seen, write) {
+    let exported = with_streaming_progress(args, |progress| {
+        export_each_once(analysis, &selections, seen, write, progress)
+    });
+    let summary = match exported {
         Ok(summary) => summary,
         Err(error) => {
             // Dropping the writer deletes the incomplete output file.
@@ -140,66 +155,17 @@ fn selections(
     outcome: &Outcome,
 ) -> Result<Vec<ExportSelection>, String> {
     let field_names = message_filter::fields_for_broker(outcome);
-    let filters = own.filters.iter().map(String::as_str);
-    let filters = filters.chain(own.filters.is_empty().then_some(""));
-    let selections = filters.map(|filter| {
-        let parsed = message_filter::parse(filter, field_names);
-        if let Some(word) = parsed.unknown.first() {
-            return Err(format!(
-                "--filter does not understand {word}; a word is TEXT or NAME:VALUE, with one of {}",
-                field_names.join(", ")
-            ));
-        }
-        if !parsed.searched_as_text.is_empty() {
-            let facts = facts! { words = parsed.searched_as_text.join(", ") };
-            queue_note(&language.plain(keys::MESSAGES_NOT_A_FIELD, &facts));
-        }
-        Ok(ExportSelection {
-            only_lost: own.lost,
-            filter: parsed.filter,
-        })
-    });
-    selections.collect()
-}
-
-/// Exports the messages of all `selections`, apart from those that were `seen` before.
-fn export_each_once(
-    own: &ExportArgs,
-    args: &CommonArgs,
-    analysis: &Analysis,
-    selections: &[ExportSelection],
-    mut seen: ExportedSet,
-    write: &mut dyn FnMut(&str),
-) -> Result<ExportSummary, SimulationError> {
-    let may_repeat = selections.len() > 1 || !own.earlier_exports.is_empty();
-    let (mut total, mut repeated) = (ExportSummary::default(), ExportSummary::default());
-    for selection in selections {
-        let write_if_new = &mut |line: &str| {
-            let message = may_repeat.then(|| ExportedLine::parse(line)).flatten();
-            let Some(message) = message.filter(|message| !seen.insert(message)) else {
-                return write(line);
-            };
-            repeated.exported += 1;
-            repeated.undecided += u64::from(message.transaction.is_some());
-            repeated.still_compressed += u64::from(message.compressed);
-        };
-        let part = with_streaming_progress(args, |progress| {
-            analysis.export(selection, write_if_new, progress)
-        })?;
-        total.exported += part.exported;
-        total.undecided += part.undecided;
-        total.still_compressed += part.still_compressed;
-        total.refetched += part.refetched;
-        total.undecoded += part.undecoded;
-        total.rescued += part.rescued;
-        // No filter applies to damage, so each pass counts the same again.
-        total.destroyed = total.destroyed.max(part.destroyed);
-        total.damaged_ranges = total.damaged_ranges.max(part.damaged_ranges);
+    let (export, searched_as_text) = own.request().parse(field_names).map_err(|word| {
+        format!(
+            "--filter does not understand {word}; a word is TEXT or NAME:VALUE, with one of {}",
+            field_names.join(", ")
+        )
+    })?;
+    if !searched_as_text.is_empty() {
+        let facts = facts! { words = searched_as_text.join(", ") };
+        queue_note(&language.plain(keys::MESSAGES_NOT_A_FIELD, &facts));
     }
-    total.exported = total.exported.saturating_sub(repeated.exported);
-    total.undecided = total.undecided.saturating_sub(repeated.undecided);
-    total.still_compressed = (total.still_compressed).saturating_sub(repeated.still_compressed);
-    Ok(total)
+    Ok(export.selections)
 }
 
 /// Says how many of the `exported` messages would arrive twice after the advised repair.

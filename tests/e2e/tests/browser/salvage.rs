@@ -1,9 +1,10 @@
-//! Exporting lost messages, comparing three nodes, and copying on a host without HTTPS.
+//! Saving messages, comparing three nodes, and copying on a host without HTTPS.
 
 use crate::stores;
 use e2e::{Browser, Page, Result, TempDir, command_line};
-use serde_json::json;
+use serde_json::{Value, json};
 use std::fs;
+use std::path::Path;
 use std::process::Command;
 
 pub fn start_page() -> Result<Browser> {
@@ -28,17 +29,11 @@ fn the_page_exports_the_same_lost_messages_as_the_command_line() -> Result<()> {
     assert!(expected.len() > 1000);
     let browser = start_page()?;
     browser.drop_store(&store.0)?;
-    browser.cdp(
-        "Browser.setDownloadBehavior",
-        &json!({ "behavior": "allow", "downloadPath": downloads.0 }),
-    )?;
     browser.click("#export")?;
-    browser.click("#messages-save")?;
     let file = downloads.0.join("storescope-messages.jsonl");
-    browser.wait_for("the exported messages", |_| Ok(file.exists()))?;
-    assert!(fs::read(file)? == expected);
+    assert!(download(&browser, "#messages-save", &file)?.as_bytes() == expected);
     let lines = expected.iter().filter(|byte| **byte == b'\n').count();
-    assert_eq!(browser.data("#messages-saved", "count")?, lines.to_string());
+    assert_eq!(browser.data(".messages-saved", "count")?, lines.to_string());
     Ok(())
 }
 
@@ -101,15 +96,68 @@ fn a_link_is_copied_without_the_clipboard_api() -> Result<()> {
 }
 
 #[test]
-fn the_main_button_leads_to_the_export_if_that_is_the_fix() -> Result<()> {
-    let browser = start_page()?;
-    let store = stores::truncated_earlier()?;
-    browser.drop_store(&store.0)?;
-    let advice = browser.advice()?;
-    assert!(
-        browser.exists("#fix li:first-child #to-export")?,
-        "{advice}"
+fn the_first_step_saves_the_file_of_its_export_command() -> Result<()> {
+    let (store, downloads) = (
+        stores::truncated_earlier()?,
+        TempDir::new("downloads", |_| {})?,
     );
-    browser.click("#to-export")?;
-    browser.wait_for_element("#messages-save:focus")
+    let mut export = Command::new(command_line()?);
+    let expected = export.args(["export", "--lost"]).arg(&store.0).output()?;
+    assert!(!expected.stdout.is_empty());
+    let browser = start_page()?;
+    browser.drop_store(&store.0)?;
+    browser.advice()?;
+    let button = "#fix li:first-child [data-export]";
+    let file = browser.data(button, "export")?;
+    assert!(download(&browser, button, &downloads.0.join(file))?.into_bytes() == expected.stdout);
+    Ok(())
+}
+
+#[test]
+fn a_filtered_list_saves_the_rows_that_it_shows() -> Result<()> {
+    let store = stores::incident("kafka-abort-markers-zeroed")?;
+    let downloads = TempDir::new("downloads", |_| {})?;
+    let browser = stores::open_at_startup_time(&store.0)?;
+    browser.show("messages")?;
+    browser.fill("#messages-filter", "is:transactional offset:0..4")?;
+    browser.wait_for_hash("transactional")?;
+    browser.wait_until_idle()?;
+    let shown = browser.js(
+        "return [...document.querySelectorAll('#messages tr[data-offset]')].map(row =>
+             `${row.querySelector('.c-partition').textContent} #${row.dataset.offset}`)",
+        &json!([]),
+    )?;
+    let file = download(
+        &browser,
+        "#rows-save",
+        &downloads.0.join("storescope-rows.jsonl"),
+    )?;
+    let mut saved = Vec::new();
+    for line in file.lines() {
+        let line: Value = serde_json::from_str(line)?;
+        let topic = line["topic"].as_str().unwrap_or_default();
+        saved.push(format!("{topic}-{} #{}", line["partition"], line["offset"]));
+    }
+    assert!(!saved.is_empty());
+    assert_eq!(json!(saved), shown);
+
+    // The name of a record is a filter too, and the Export dialog begins with it.
+    browser.fill("#messages-filter", &saved[0])?;
+    browser.wait_data("#messages-count", "rows", "1")?;
+    browser.click("#export")?;
+    let script = "return document.querySelector('#export-messages-filter').value";
+    assert_eq!(browser.js(script, &json!([]))?, saved[0]);
+    assert_eq!(browser.console_errors()?, Vec::<String>::new());
+    Ok(())
+}
+
+/// Presses a button, and returns the `file` that it saves.
+fn download(browser: &Browser, button: &str, file: &Path) -> Result<String> {
+    browser.cdp(
+        "Browser.setDownloadBehavior",
+        &json!({ "behavior": "allow", "downloadPath": file.parent() }),
+    )?;
+    browser.click(button)?;
+    browser.wait_for("the saved file", |_| Ok(file.exists()))?;
+    Ok(fs::read_to_string(file)?)
 }

@@ -8,8 +8,8 @@ use crate::result::losses::{Loss, LossFate};
 use buffer::LossBuffer;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
-use std::ops::Range;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::{Range, RangeInclusive};
 use storescope_bytes::store::ReadError;
 
 /// Selects lost messages. A message must meet every condition that is set.
@@ -30,23 +30,37 @@ pub struct LossFilter {
 }
 
 impl LossFilter {
-    /// Narrows a range of consecutive lost messages to those that match the filter. Returns `None`
-    /// if none matches.
-    fn matching_part(&self, run: Loss) -> Option<Loss> {
-        let run = match &self.message.queue_offset {
-            Some(offsets) => {
-                let first = i128::from(run.slot.offset());
-                let nth = |offset: i128| {
-                    u64::try_from(offset.saturating_sub(first).max(0)).unwrap_or(u64::MAX)
-                };
-                run.part(
-                    nth((*offsets.start()).into())
-                        ..nth(i128::from(*offsets.end()).saturating_add(1)),
-                )?
-            }
-            None => run,
+    /// Returns the offsets at which a condition on the offset begins or ceases to hold, in order.
+    fn offset_boundaries(&self) -> Vec<i128> {
+        let filters = self.message.with_alternatives().into_iter();
+        let ranges = filters.filter_map(|filter| filter.queue_offset.as_ref());
+        let ends = |range: &RangeInclusive<i64>| {
+            let after = i128::from(*range.end()).saturating_add(1);
+            [i128::from(*range.start()), after]
         };
-        self.matches(&run).then_some(run)
+        let boundaries: BTreeSet<_> = ranges.flat_map(ends).collect();
+        boundaries.into_iter().collect()
+    }
+
+    /// Visits the parts of a run of lost messages that match. Its messages differ only in their
+    /// offsets, so all of them between two `boundaries` match alike.
+    fn visit_matching_parts(&self, run: Loss, boundaries: &[i128], visit: &mut dyn FnMut(Loss)) {
+        if run.more == 0 {
+            if self.matches(&run) {
+                visit(run);
+            }
+            return;
+        }
+        let first = i128::from(run.slot.offset());
+        let nth = |at: &i128| u64::try_from(at.saturating_sub(first).max(0)).unwrap_or(u64::MAX);
+        let mut start = 0;
+        for end in boundaries.iter().map(nth).chain([u64::MAX]) {
+            let part = run.clone().part(start..end);
+            if let Some(part) = part.filter(|part| self.matches(part)) {
+                visit(part);
+            }
+            start = end;
+        }
     }
 
     /// Returns true if the loss matches the filter. If the loss covers several consecutive
@@ -244,7 +258,8 @@ impl LossTable {
         reread: RereadLossesCallback<'_>,
         visit: &mut dyn FnMut(Loss),
     ) -> Result<(), ReadError> {
-        let mut visit = |run| filter.matching_part(run).into_iter().for_each(&mut *visit);
+        let boundaries = filter.offset_boundaries();
+        let mut visit = |run| filter.visit_matching_parts(run, &boundaries, visit);
         let selects_only_losses = filter.fate.is_none_or(LossFate::is_loss);
         match self
             .unfiltered
@@ -399,6 +414,15 @@ mod tests {
         assert_eq!(offsets(table.rows(&filter, 0..9)), [100, 101, 7]);
         filter.message.queue_offset = Some(5_000_000_099..=i64::MAX);
         assert_eq!(offsets(table.rows(&filter, 0..9)), [5_000_000_099]);
+        let at = |offset| Filter {
+            queue_offset: Some(offset..=offset),
+            ..Filter::default()
+        };
+        filter.message = Filter {
+            either: vec![vec![at(300), at(200), at(300)]],
+            ..Filter::default()
+        };
+        assert_eq!(offsets(table.rows(&filter, 0..9)), [200, 300]);
         assert_eq!(table.lost.topics.top_by_losses(1)[0].lost, 5_000_000_001);
         assert_eq!(table.read_again, 0);
     }

@@ -4,6 +4,7 @@ use super::{Explanation, RowFate};
 use crate::Location;
 use serde::{Deserialize, Serialize};
 use storescope_bytes::decode::fields::is_zero;
+use storescope_bytes::decode::num::usize_of;
 use storescope_bytes::decode::{FieldTree, Value};
 
 /// A row of the messages table: a message, a record, or a marker such as the end of a file.
@@ -87,6 +88,19 @@ pub struct BatchRecord {
 pub struct TextPrefix {
     pub text: String,
     pub bytes: u64,
+}
+
+impl TextPrefix {
+    /// Returns the text for a table. It ends with `…` if the key or value is longer.
+    pub fn shown(&self) -> String {
+        let digits = self.text.strip_prefix("0x").map(str::len);
+        let lengths = [Some(self.text.len()), digits.map(|digits| digits / 2)];
+        if lengths.contains(&Some(usize_of(self.bytes))) {
+            self.text.clone()
+        } else {
+            format!("{}…", self.text)
+        }
+    }
 }
 
 /// The header fields of a Kafka record batch.

@@ -1,7 +1,7 @@
 //! The fate of a message in each row, as a fill and in words, and the table of a selection.
 
 use super::{Subject, Track, Tracks};
-use crate::browse::message_filter::format_term;
+use crate::browse::filter_terms::format_term;
 use crate::common::broker_terms::broker_text;
 use crate::diagram::damage::{self, DESTROYED};
 use crate::diagram::log_row::MIN_LOSS_WIDTH;

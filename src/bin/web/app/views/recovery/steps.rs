@@ -1,5 +1,6 @@
 //! What to do: the question, the steps with their commands, and the conditions.
 
+use super::export_button::ExportButton;
 use super::problems::pin_class;
 use super::question::Question;
 use super::remaining_losses::RemainingLossesButton;
@@ -11,8 +12,10 @@ use storescope_model::broker::RecoveryOptions;
 use storescope_view::Tone;
 use storescope_view::diagram::svg::text_width;
 use storescope_view::navigation::route::{StoreState, View};
-use storescope_view::results::consumer_offsets::serious_incident_labels;
-use storescope_view::summary::{DescribedStep, ShellCommand, Summary, describe_placeholders};
+use storescope_view::results::groups::consumer_groups_under_plans;
+use storescope_view::summary::{
+    DescribedStep, ShellCommand, Summary, describe_placeholders, step_exports,
+};
 use yew::prelude::*;
 
 /// A title of more than three lines is not set in bold.
@@ -65,9 +68,11 @@ pub fn render_way_to_report(view: &ViewProps) -> Html {
     }
 }
 
-/// Leads to the Consumers section, if that shows serious incidents.
+/// Leads to the Consumers section, if a group there needs attention.
 fn render_way_to_consumers(view: &ViewProps) -> Option<Html> {
-    serious_incident_labels(view.loaded_consumer_offsets()?, view.language).first()?;
+    let plans = view.repair_plans().unwrap_or_default();
+    let groups = consumer_groups_under_plans(view.loaded_consumer_offsets()?, plans);
+    groups.iter().find(|group| group.needs_attention())?;
     let onclick = view.navigate_on_click(view.route.in_view(View::Positions));
     Some(html! {
         <section>
@@ -99,20 +104,25 @@ fn runs(step: &DescribedStep, subcommand: &str) -> bool {
 
 fn render_each_step(view: &ViewProps, summary: &Summary, steps: &[DescribedStep]) -> Html {
     let of_plan = steps.iter().position(|step| runs(step, "repair"));
+    let mut exports = step_exports(steps, view.message_filter_fields());
+    exports.retain(|_| view.loaded.has_file_contents());
     let render = |(index, step): (usize, &DescribedStep)| {
+        let exports = exports
+            .iter()
+            .filter(|it| step.commands.contains(&it.command));
         let numbers = summary.numbers_of(step);
         let is_selective = summary.pins.len() > 1 && steps.len() > 1;
         let pins = summary
             .pins
             .iter()
             .filter(|it| is_selective && numbers.contains(&it.number));
-        // The page lists, analyses and exports all lost messages itself, if it has the files.
+        // The page lists, analyses and exports the messages itself, if it has the files.
         let commands = step
             .commands
             .iter()
             .filter(|command| match command.subcommand {
                 None | Some("repair") => true,
-                Some("export") => !has_export_button(view, step),
+                Some("export") => exports.clone().all(|it| it.command != **command),
                 Some(_) => {
                     step.compares_nodes()
                         || command.is_after_repair() && !view.loaded.has_file_contents()
@@ -131,6 +141,9 @@ fn render_each_step(view: &ViewProps, summary: &Summary, steps: &[DescribedStep]
                 <div class="row">
                     { render_copy_button(view.language, &view.copy, &commands) }
                     if of_plan == Some(index) { { render_plan_button(view) } }
+                    { for exports.map(|it| html! {
+                        <ExportButton key={it.command.to_string()} view={view.clone()} step={it.clone()} />
+                    }) }
                     { render_list_button(view, step) }
                     { render_only_copy_button(view, step) }
                 </div>
@@ -202,42 +215,23 @@ fn render_plan_button(view: &ViewProps) -> Option<Html> {
     })
 }
 
-fn has_export_button(view: &ViewProps, step: &DescribedStep) -> bool {
-    let mut exports = step
-        .commands
-        .iter()
-        .filter(|it| it.subcommand == Some("export"));
-    view.loaded.has_file_contents()
-        && runs(step, "export")
-        && exports.all(ShellCommand::exports_all_lost)
-}
-
-/// Renders the button that does the work of `storescope losses` or `storescope export`. It shows
-/// the state of the store that the command is for.
+/// Renders the button that does the work of `storescope losses`.
 fn render_list_button(view: &ViewProps, step: &DescribedStep) -> Option<Html> {
-    let is_after_repair = step.commands.iter().any(ShellCommand::is_after_repair);
-    let route = match (is_after_repair, view.route.state) {
-        (true, _) => view.route.in_state(StoreState::Repaired),
-        (false, StoreState::Repaired) => view.route.in_state(StoreState::Started),
-        (false, _) => view.route.clone(),
-    };
-    let (id, label, onclick) = if runs(step, "losses") && is_after_repair {
+    if !runs(step, "losses") {
+        return None;
+    }
+    if step.commands.iter().any(ShellCommand::is_after_repair) {
         let can_list = view.loaded.has_file_contents();
         return can_list.then(|| html! { <RemainingLossesButton ..view.clone() /> });
-    } else if runs(step, "losses") {
-        let onclick = view.navigate_on_click(route.in_view(View::Losses));
-        ("to-losses", keys::TO_DO_LIST, onclick)
-    } else if has_export_button(view, step) {
-        let view = view.clone();
-        let onclick = Callback::from(move |_| {
-            view.navigate_to(route.clone());
-            view.open_dialog.emit(Dialog::ExportLostMessages);
-        });
-        ("to-export", keys::TO_DO_EXPORT, onclick)
-    } else {
-        return None;
+    }
+    let route = match view.route.state {
+        StoreState::Repaired => view.route.in_state(StoreState::Started),
+        _ => view.route.clone(),
     };
-    Some(html! { <button {id} {onclick}>{ view.language.text(label) }</button> })
+    let onclick = view.navigate_on_click(route.in_view(View::Losses));
+    Some(
+        html! { <button id="to-losses" {onclick}>{ view.language.text(keys::TO_DO_LIST) }</button> },
+    )
 }
 
 /// Renders the button that does the work of `storescope recover --replicas 1`.

@@ -1,19 +1,19 @@
-//! The part of the Export dialog that saves messages with their bodies.
+//! Saves messages with their bodies, from the Export dialog, a step or a list.
 
 use super::export_row::{ExportChoice, ExportRow};
-use crate::app::query;
+use crate::app::query::{self, Query};
+use crate::app::views::browse::messages::filter;
 use crate::app::views::widgets::download;
 use crate::app::views::{ViewProps, sentence};
 use storescope_language::{Language, keys};
-use storescope_model::broker::salvage::{ExportSelection, ExportSummary};
+use storescope_model::broker::salvage::ExportSummary;
 use storescope_model::facts;
-use storescope_view::browse::message_filter;
-use storescope_view::navigation::route::StoreState;
+use storescope_view::browse::message_export::ExportRequest;
+use storescope_view::navigation::route::{StoreState, View};
 use storescope_view::results::export;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-pub const SAVE_BUTTON_ID: &str = "messages-save";
 const FILE_NAME: &str = "storescope-messages.jsonl";
 
 #[derive(PartialEq)]
@@ -37,6 +37,15 @@ pub fn MessageExportForm(view: &ViewProps) -> Html {
     let status = use_state(|| MessageExportStatus::Idle);
     let filter_input = use_node_ref();
     let language = view.language;
+    // The dialog begins with the filter of the list behind it.
+    let is_over_list = matches!(view.route.view, View::Messages | View::Losses);
+    let listed = is_over_list.then(|| filter::text(view));
+    let node = filter_input.clone();
+    use_effect_with(listed, move |listed| {
+        if let Some(input) = node.cast::<HtmlInputElement>() {
+            input.set_value(listed.as_deref().unwrap_or_default());
+        }
+    });
     let on_export = {
         let status = status.clone();
         let filter_input = filter_input.clone();
@@ -79,25 +88,35 @@ pub fn export_messages(
     status: &UseStateHandle<MessageExportStatus>,
     view: &ViewProps,
 ) {
-    let parsed = message_filter::parse(filter, view.message_filter_fields());
-    if let Some(word) = parsed.unknown.first() {
-        let error = view
-            .language
-            .plain(keys::EXPORTED_BAD_FILTER, &facts! { word = word });
-        return status.set(MessageExportStatus::Failed(error));
-    }
-    status.set(MessageExportStatus::Exporting);
-    let status = status.clone();
-    let selection = ExportSelection {
+    let request = ExportRequest {
+        filters: vec![filter.to_owned()],
         only_lost: scope == ExportScope::Lost,
-        filter: parsed.filter,
+        is_after_repair: view.state() == StoreState::Repaired,
     };
-    let queries = match view.state() {
-        StoreState::Repaired => view.queries.after_repair(),
-        _ => view.queries.clone(),
-    };
-    queries.send(query::ExportMessages { selection }, move |file| {
-        status.set(download_messages(file));
+    match (request.with_options_of_filters()).parse(view.message_filter_fields()) {
+        Ok((export, _)) => {
+            let earlier = Vec::new();
+            let query = query::ExportMessages { export, earlier };
+            save_messages(query, FILE_NAME, status, view);
+        }
+        Err(word) => {
+            let error = (view.language).plain(keys::EXPORTED_BAD_FILTER, &facts! { word = word });
+            status.set(MessageExportStatus::Failed(error));
+        }
+    }
+}
+
+/// Downloads the reply to `query` as the file `name`, unless it has no lines.
+pub fn save_messages(
+    query: impl Query<Reply = Result<(String, ExportSummary), String>>,
+    name: &str,
+    status: &UseStateHandle<MessageExportStatus>,
+    view: &ViewProps,
+) {
+    status.set(MessageExportStatus::Exporting);
+    let (status, name) = (status.setter(), name.to_owned());
+    (view.queries).send(query, move |file| {
+        status.set(download_messages(file, &name))
     });
 }
 
@@ -108,7 +127,7 @@ pub fn render_status(status: &MessageExportStatus, language: Language) -> Html {
         MessageExportStatus::Saved(summary) => {
             let sentences = export::sentences(summary, language);
             html! {
-                <span id="messages-saved" data-count={summary.exported.to_string()}>
+                <span class="messages-saved" data-count={summary.exported.to_string()}>
                     { for sentences.iter().map(|text| html! {
                         <>{ sentence::render_sentence(text) }{ " " }</>
                     }) }
@@ -121,11 +140,13 @@ pub fn render_status(status: &MessageExportStatus, language: Language) -> Html {
     }
 }
 
-fn download_messages(file: Result<(String, ExportSummary), String>) -> MessageExportStatus {
+fn download_messages(
+    file: Result<(String, ExportSummary), String>,
+    name: &str,
+) -> MessageExportStatus {
     let saved = file.and_then(|(url, summary)| {
-        if summary.exported > 0 {
-            download::download_url(&url, FILE_NAME)
-                .map_err(|error| crate::js::error_message(&error))?;
+        if summary.exported > 0 || summary.skipped > 0 {
+            download::download_url(&url, name).map_err(|error| crate::js::error_message(&error))?;
         }
         Ok(summary)
     });

@@ -2,7 +2,6 @@
 //! that work in every view.
 
 use super::export::{self, ExportDialog};
-use super::export_messages;
 use super::help::{self, render_shortcuts_dialog};
 use super::inventory::{self, FileActions};
 use super::node_menu::render_node_notice;
@@ -106,8 +105,6 @@ impl CopyOutcome {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Dialog {
     Export,
-    /// The Export dialog, with the focus on saving the lost messages.
-    ExportLostMessages,
     /// The Export dialog, with a preview of the report.
     ReportPreview,
     Files,
@@ -121,7 +118,6 @@ impl Dialog {
     fn initial_focus_id(self) -> &'static str {
         match self {
             Self::Export | Self::ReportPreview => export::INITIAL_FOCUS_ID,
-            Self::ExportLostMessages => export_messages::SAVE_BUTTON_ID,
             Self::Files => inventory::CLOSE_BUTTON_ID,
             Self::Help => help::CLOSE_BUTTON_ID,
             Self::Palette => palette::QUERY_FIELD_ID,
@@ -302,10 +298,7 @@ impl Component for OpenStoreScreen {
             dialog,
             ..
         } = ctx.props();
-        let is_export_open = matches!(
-            dialog,
-            Some(Dialog::Export | Dialog::ExportLostMessages | Dialog::ReportPreview)
-        );
+        let is_export_open = matches!(dialog, Some(Dialog::Export | Dialog::ReportPreview));
         html! {
             <>
                 <main class="workbench" data-shown={current_view.id()}>
@@ -507,7 +500,7 @@ fn render_dialog(ctx: &Context<OpenStoreScreen>, props: &ViewProps) -> Html {
                 close={link.callback(|()| Msg::CloseDialog)} />
         },
         // The Export dialog stays mounted, so that it keeps what the user has typed.
-        Some(Dialog::Export | Dialog::ExportLostMessages | Dialog::ReportPreview) | None => {
+        Some(Dialog::Export | Dialog::ReportPreview) | None => {
             html! {}
         }
     }

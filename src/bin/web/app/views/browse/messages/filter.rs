@@ -4,8 +4,8 @@
 //! opens in a list that omits it.
 
 use crate::app::views::ViewProps;
+use storescope_view::browse::filter_terms::{has_term, retain_terms};
 use storescope_view::browse::loss_filter::{AFTER_STEPS, LOST, toggle_terms};
-use storescope_view::browse::message_filter::{format_term, split_terms};
 use storescope_view::navigation::route::{Navigation, StoreState, View};
 
 /// Returns the filter that the route gives. The lost messages of the repaired store have
@@ -55,10 +55,6 @@ pub fn apply(props: &ViewProps, text: String) {
     }
 }
 
-pub fn has_term(text: &str, term: &str) -> bool {
-    split_terms(text).iter().any(|other| other == term)
-}
-
 pub fn lists_lost(props: &ViewProps) -> bool {
     has_term(&text(props), LOST)
 }
@@ -74,13 +70,9 @@ pub fn with_steps_toggled(props: &ViewProps) -> String {
 
 /// Adds or removes a term such as `is:cut`, and removes the terms about any other state.
 pub fn with_state_toggled(text: &str, state: &str) -> String {
-    let others = split_terms(text)
-        .into_iter()
-        .filter_map(|term| match term.split_once(':') {
-            Some(("is" | "fate" | "after", _)) => None,
-            Some((name, value)) => Some(format_term(name, value)),
-            None => Some(term),
-        });
-    let added = (!has_term(text, state)).then(|| state.to_owned());
-    others.chain(added).collect::<Vec<_>>().join(" ")
+    let others = retain_terms(text, |term| {
+        !matches!(term.split_once(':'), Some(("is" | "fate" | "after", _)))
+    });
+    let added = if has_term(text, state) { "" } else { state };
+    format!("{others} {added}").trim().to_owned()
 }

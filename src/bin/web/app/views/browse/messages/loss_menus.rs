@@ -8,7 +8,7 @@ use storescope_language::{keys, numbers};
 use storescope_model::contents::loss_table::LostTopic;
 use storescope_model::facts;
 use storescope_model::result::losses::{LossCount, LossFate};
-use storescope_view::browse::{loss_filter, message_filter};
+use storescope_view::browse::{filter_terms, loss_filter};
 use storescope_view::results::losses;
 use yew::prelude::*;
 
@@ -130,7 +130,7 @@ fn hours(counts: &[(&str, u64)], topics: &[LostTopic], view: &ViewProps) -> Vec<
 }
 
 fn topic_term(topic: &str) -> String {
-    message_filter::format_term("topic", topic)
+    filter_terms::format_term("topic", topic)
 }
 
 /// Renders a menu that puts at most one of its terms into the filter, unless it has no choices.

@@ -242,6 +242,7 @@ impl LostMessages {
             loss_filter::parse_for_view(&filter::text(props), &totals(props).unwrap_or_default());
         self.search_id = self.search_id.wrapping_add(1);
         self.selected_row = None;
+        self.download = DownloadState::Idle;
         self.cached_rows = RowCache::default();
         let count = self.scroll.visible_rows(ASSUMED_ROWS).count;
         self.request_rows(ctx, 0, count);
@@ -326,7 +327,7 @@ impl LostMessages {
             return render_download_confirmation(ctx);
         }
         let language = ctx.props().language;
-        let disabled = self.row_count == 0 || !self.lists_user_messages(ctx);
+        let disabled = self.row_count == 0;
         let onclick = ctx
             .link()
             .callback(|_| Msg::SetDownloadState(DownloadState::Confirming));

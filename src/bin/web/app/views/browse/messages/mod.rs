@@ -5,9 +5,10 @@
 //! renders them. The filter `is:lost` takes its rows from [`lost`] instead, because a lost message
 //! need not be in the log.
 
-mod filter;
+pub mod filter;
 mod loss_menus;
 pub mod lost;
+mod save_button;
 mod table;
 
 use super::consumed_by::ConsumedBy;
@@ -32,6 +33,7 @@ use storescope_model::facts;
 use storescope_model::replay::map::LaneKind;
 use storescope_model::replay::rule::StepKind;
 use storescope_view::browse::file_rows::lane_kind;
+use storescope_view::browse::filter_terms::has_term;
 use storescope_view::browse::loss_filter::LOST;
 use storescope_view::browse::message_filter::{self, ParsedMessageFilter};
 use storescope_view::capsule::describe_read_error;
@@ -473,7 +475,7 @@ impl MessagesView {
         ctx: &Context<Self>,
     ) -> Html {
         let term = format!("is:{state}");
-        let is_active = filter::has_term(&self.filter_text, &term);
+        let is_active = has_term(&self.filter_text, &term);
         let filter = filter::with_state_toggled(&self.filter_text, &term);
         let onclick = ctx
             .link()
@@ -506,6 +508,8 @@ impl MessagesView {
                     <progress max="100" value={percent.to_string()}></progress>
                     <span class="quiet">{ language.plain(keys::MESSAGES_READING, &progress) }</span>
                     { self.render_stop_or_resume_button(ctx) }
+                } else if self.row_count > 0 && self.error.is_none() {
+                    <save_button::SaveButton view={ctx.props().clone()} filter={self.filter()} />
                 }
                 { render_unknown_filter_terms(&self.parsed_filter.unknown, language) }
                 { render_terms_searched_as_text(&self.parsed_filter.searched_as_text, language) }

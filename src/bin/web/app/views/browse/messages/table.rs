@@ -351,7 +351,7 @@ fn producer_cell(batch: &Batch, language: Language) -> Cell {
 fn key_and_value_text(record: &BatchRecord) -> (String, String) {
     let Some(means) = &record.means else {
         let text = |part: &Option<TextPrefix>| match part {
-            Some(part) => part.text.clone(),
+            Some(part) => part.shown(),
             None => "null".to_owned(),
         };
         return (text(&record.key), text(&record.value));

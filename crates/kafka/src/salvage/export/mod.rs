@@ -1,6 +1,8 @@
 //! Writes the intact records of a log directory as JSON Lines, partition by partition, without
 //! markers and aborted records.
 
+pub(super) mod rows;
+
 use super::skipped::SkippedRanges;
 use super::truncation::truncated_segments;
 use crate::analysis::consumer::LoadedBroker;
@@ -32,6 +34,7 @@ use storescope_model::broker::salvage::{ExportSelection, ExportSummary};
 use storescope_model::broker::{RecoveryOptions, RecoveryResult};
 use storescope_model::contents::filter::{Filter, RecordBytes};
 use storescope_model::contents::rows::{BatchRecord, MessageRow, RecoveredLogState, RowContent};
+use storescope_model::contents::saved_rows::SkipReason;
 use storescope_model::result::losses::Loss;
 use storescope_model::{Location, Progress};
 
@@ -56,6 +59,68 @@ struct ExportedRecord<'r> {
     /// segment was truncated.
     #[serde(skip_serializing_if = "Option::is_none")]
     file: Option<&'r str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    skip: Option<SkipReason>,
+}
+
+impl<'r> ExportedRecord<'r> {
+    /// Creates the line of a record, without what only its partition shows.
+    fn new(topic: &'r str, partition: i32, batch: &LocatedBatchHeader, record: &'r Record) -> Self {
+        let to_base64 =
+            |bytes: &Option<Vec<u8>>| bytes.as_ref().map(|bytes| BASE64_STANDARD.encode(bytes));
+        let headers = record.headers.iter().map(|(key, value)| ExportedHeader {
+            key: String::from_utf8_lossy(key),
+            value: to_base64(value),
+        });
+        Self {
+            topic,
+            partition,
+            offset: record.offset,
+            timestamp: Some(record.timestamp).filter(|time| *time >= 0),
+            key: to_base64(&record.key),
+            value: to_base64(&record.value),
+            headers: headers.collect(),
+            compression: batch_compression_codec(batch).unwrap_or(Codec::None).name(),
+            transaction: None,
+            consumed: None,
+            file: None,
+            skip: None,
+        }
+    }
+
+    /// Writes the line, and counts it. A record that cannot be serialized counts as undecoded.
+    fn write(&self, summary: &mut ExportSummary, emit_line: &mut dyn FnMut(&str)) {
+        let Ok(json) = serde_json::to_string(self) else {
+            summary.undecoded = summary.undecoded.saturating_add(1);
+            return;
+        };
+        emit_line(&json);
+        let is_sent = self.skip.is_none();
+        for (count, applies) in [
+            (&mut summary.exported, is_sent),
+            (
+                &mut summary.undecided,
+                is_sent && self.transaction.is_some(),
+            ),
+            (&mut summary.skipped, !is_sent),
+        ] {
+            *count = count.saturating_add(applies.into());
+        }
+    }
+}
+
+/// Returns the member `transaction` for an outcome, which a committed record lacks.
+fn transaction_member(outcome: Option<TransactionOutcome>) -> Option<&'static str> {
+    match outcome? {
+        TransactionOutcome::Aborted => Some("aborted"),
+        TransactionOutcome::Open => Some("open"),
+        TransactionOutcome::Unknown => Some("unknown"),
+        TransactionOutcome::Committed => None,
+    }
+}
+
+fn is_user_topic(topic: &str) -> bool {
+    !topics::is_internal(topic) && topic != layout::METADATA_TOPIC
 }
 
 #[derive(Serialize)]
@@ -274,8 +339,7 @@ fn user_partitions(store: &Store) -> Vec<(PartitionDirName, &StorePath)> {
         .filter_map(|dir| Some((layout::parse_dir_name(dir.as_str(), &DirSuffix::ALL)?, dir)))
         .collect();
     partitions.retain(|(name, _)| {
-        let is_internal = topics::is_internal(&name.topic) || name.topic == layout::METADATA_TOPIC;
-        !is_internal && matches!(name.mark, DirSuffix::None | DirSuffix::Stray)
+        is_user_topic(&name.topic) && matches!(name.mark, DirSuffix::None | DirSuffix::Stray)
     });
     partitions.sort_by_cached_key(|(name, _)| {
         (
@@ -374,12 +438,10 @@ impl Exporter<'_> {
             if header.is_control() || !source.selects_any(range.first, range.last) {
                 continue;
             }
-            let undecided_state = match history.outcome_of(header) {
-                Some(TransactionOutcome::Aborted) => continue,
-                Some(TransactionOutcome::Open) => Some("open"),
-                Some(TransactionOutcome::Unknown) => Some("unknown"),
-                Some(TransactionOutcome::Committed) | None => None,
-            };
+            let outcome = history.outcome_of(header);
+            if outcome == Some(TransactionOutcome::Aborted) {
+                continue;
+            }
             let reader = match &mut last_reader {
                 Some(reader) if reader.path() == path => reader,
                 slot => slot.insert(source.open_segment(path, self.read_mode)?),
@@ -387,7 +449,7 @@ impl Exporter<'_> {
             let batch = BatchToExport {
                 header,
                 range: &range,
-                undecided_state,
+                undecided_state: transaction_member(outcome),
             };
             self.export_batch(source, reader, &batch, &exported)?;
             exported.add(range.first, range.last);
@@ -476,8 +538,6 @@ impl Exporter<'_> {
         Ok(())
     }
 
-    /// Writes one record as a line of JSON, and counts it in the summary. A record that cannot be
-    /// serialized counts as undecoded.
     fn write_record_json(
         &mut self,
         source: &SegmentsToExport<'_>,
@@ -485,36 +545,15 @@ impl Exporter<'_> {
         batch: &BatchToExport<'_>,
         record: &Record,
     ) {
-        let to_base64 =
-            |bytes: &Option<Vec<u8>>| bytes.as_ref().map(|bytes| BASE64_STANDARD.encode(bytes));
-        let headers = record.headers.iter().map(|(key, value)| ExportedHeader {
-            key: String::from_utf8_lossy(key),
-            value: to_base64(value),
-        });
-        let codec = batch_compression_codec(batch.header).unwrap_or(Codec::None);
+        let name = source.name;
         let exported = ExportedRecord {
-            topic: &source.name.topic,
-            partition: source.name.partition,
-            offset: record.offset,
-            timestamp: Some(record.timestamp).filter(|time| *time >= 0),
-            key: to_base64(&record.key),
-            value: to_base64(&record.value),
-            headers: headers.collect(),
-            compression: codec.name(),
             transaction: batch.undecided_state,
             consumed: source
                 .lowest_committed
                 .map(|committed| record.offset < committed),
             file: source.is_out_of_service.then_some(path.as_str()),
+            ..ExportedRecord::new(&name.topic, name.partition, batch.header, record)
         };
-        let Ok(json) = serde_json::to_string(&exported) else {
-            self.summary.undecoded = self.summary.undecoded.saturating_add(1);
-            return;
-        };
-        (self.emit_line)(&json);
-        self.summary.exported = self.summary.exported.saturating_add(1);
-        if batch.undecided_state.is_some() {
-            self.summary.undecided = self.summary.undecided.saturating_add(1);
-        }
+        exported.write(&mut self.summary, self.emit_line);
     }
 }

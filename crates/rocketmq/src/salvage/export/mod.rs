@@ -1,6 +1,8 @@
 //! Writes the intact messages of a commit log as JSON Lines, each once and under the topic that its
 //! producer sent it to.
 
+pub(super) mod rows;
+
 use super::group_identity;
 use super::progress::ProgressMeter;
 use super::staged::{StagedMessageStatus, StagedMessages};
@@ -31,6 +33,7 @@ use storescope_model::broker::salvage::{ExportSelection, ExportSummary};
 use storescope_model::broker::{RecoveryOptions, RecoveryResult};
 use storescope_model::contents::filter::Filter;
 use storescope_model::contents::rows::{Message, MessageRow, RecoveredLogState, RowContent};
+use storescope_model::contents::saved_rows::SkipReason;
 use storescope_model::result::losses::{Loss, LossFate};
 
 /// One line of the export; see docs/json.md.
@@ -61,6 +64,8 @@ struct ExportedMessage<'m> {
     consumed: Option<bool>,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     compressed: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    skip: Option<SkipReason>,
     body: String,
 }
 
@@ -168,43 +173,65 @@ pub(super) fn export(
     emit_line: &mut dyn FnMut(&str),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<ExportSummary, ReadError> {
-    let mut lost = LostRanges::default();
-    if selection.only_lost && recovery.outcome.end.is_loaded() {
-        let add_loss = &mut |loss| lost.add(&loss);
-        visit_annotated_losses(store, recovery, options, add_loss, progress)?;
-    }
+    let tables = config_tables(store, recovery)?;
+    Exporter::new(store, recovery, options, selection, &tables, progress)?
+        .export_log(emit_line, progress)
+}
+
+fn config_tables(store: &Store, recovery: &RecoveryResult) -> Result<ConfigTables, ReadError> {
     let release = simulated_release(recovery);
-    let tables = ConfigTables::of(&config::load(store, release.known)?, &release);
-    let truncation = EarlierLogTruncation::find(store)?;
-    let settings = settings_of(store, options);
-    let log_end = recovery
-        .outcome
-        .log_end(&StorePath::new(""))
-        .filter(|_| recovery.outcome.end.is_loaded())
-        .unwrap_or(0);
-    let exporter = Exporter {
-        store,
-        selection,
-        broker_name: broker_name(store, options)?,
-        delays: DelayLevels::parse_until_error(&settings.message_delay_level),
-        delay_offsets: config::read_delay_queue_offsets(store, release.known)?,
-        timer_read_ms: timer::read_checkpoint(&Overlay::over(store))?.last_read_time_ms,
-        settings,
-        tables: &tables,
-        committed: LowestCommittedOffsets::new(&tables),
-        recovered: RecoveredLogState::of(&recovery.outcome),
-        staged: StagedMessages::scan(store, truncation.as_ref(), progress)?,
-        // A repair can make those records a part of the log again.
-        survivors_from: truncation.map(|truncation| truncation.survivors_from.max(log_end)),
-        exported_ids: HashSet::new(),
-        served_ids: HashSet::new(),
-        summary: ExportSummary {
-            destroyed: lost.destroyed,
-            ..ExportSummary::default()
-        },
-        lost,
-    };
-    exporter.export_log(emit_line, progress)
+    Ok(ConfigTables::of(
+        &config::load(store, release.known)?,
+        &release,
+    ))
+}
+
+impl<'e> Exporter<'e> {
+    /// Reads the log for its losses and its staged messages.
+    fn new(
+        store: &'e Store,
+        recovery: &RecoveryResult,
+        options: &RecoveryOptions,
+        selection: &'e ExportSelection,
+        tables: &'e ConfigTables,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Self, ReadError> {
+        let mut lost = LostRanges::default();
+        if selection.only_lost && recovery.outcome.end.is_loaded() {
+            let add_loss = &mut |loss| lost.add(&loss);
+            visit_annotated_losses(store, recovery, options, add_loss, progress)?;
+        }
+        let release = simulated_release(recovery);
+        let truncation = EarlierLogTruncation::find(store)?;
+        let settings = settings_of(store, options);
+        let log_end = recovery
+            .outcome
+            .log_end(&StorePath::new(""))
+            .filter(|_| recovery.outcome.end.is_loaded())
+            .unwrap_or(0);
+        Ok(Self {
+            store,
+            selection,
+            broker_name: broker_name(store, options)?,
+            delays: DelayLevels::parse_until_error(&settings.message_delay_level),
+            delay_offsets: config::read_delay_queue_offsets(store, release.known)?,
+            timer_read_ms: timer::read_checkpoint(&Overlay::over(store))?.last_read_time_ms,
+            settings,
+            tables,
+            committed: LowestCommittedOffsets::new(tables),
+            recovered: RecoveredLogState::of(&recovery.outcome),
+            staged: StagedMessages::scan(store, truncation.as_ref(), progress)?,
+            // A repair can make those records a part of the log again.
+            survivors_from: truncation.map(|truncation| truncation.survivors_from.max(log_end)),
+            exported_ids: HashSet::new(),
+            served_ids: HashSet::new(),
+            summary: ExportSummary {
+                destroyed: lost.destroyed,
+                ..ExportSummary::default()
+            },
+            lost,
+        })
+    }
 }
 
 /// Returns the broker's name from its settings, or else from the files of its store.
@@ -227,6 +254,8 @@ struct RecordDeliveryState<'r> {
     /// True if this delayed, timer or half message was delivered to its real topic, and the
     /// delivered copy is destroyed.
     has_destroyed_copy: bool,
+    /// The label of a row that only a saved list has.
+    skip: Option<SkipReason>,
 }
 
 /// When a delayed or timer message is due.
@@ -413,6 +442,7 @@ impl Exporter<'_> {
             is_staged,
             deliver_at: None,
             has_destroyed_copy: false,
+            skip: None,
         };
         if !is_staged {
             return Ok(Some(state));
@@ -575,9 +605,10 @@ impl Exporter<'_> {
             transaction: delivery.is_undecided.then_some("open"),
             consumed: committed.map(|committed| header.queue_offset < committed),
             compressed: false,
+            skip: delivery.skip,
             body: String::new(),
         };
-        if !self.passes_filter(record, &message) {
+        if !self.passes_filter(record, &message, &delivery.real_topic) {
             return Ok(None);
         }
         // The body is added last, because decompressing it is the expensive part.
@@ -595,15 +626,26 @@ impl Exporter<'_> {
         self.committed.get(topic, queue_id)
     }
 
-    fn passes_filter(&self, record: &Record<'_>, message: &ExportedMessage<'_>) -> bool {
+    /// The filter sees the producer's topic, unless it names only the retry or dead-letter topic
+    /// `real_topic`.
+    fn passes_filter(
+        &self,
+        record: &Record<'_>,
+        message: &ExportedMessage<'_>,
+        real_topic: &str,
+    ) -> bool {
         let filter = &self.selection.filter;
+        let is_named = real_topic != message.topic
+            && filter.names_topic(real_topic)
+            && !filter.names_topic(message.topic);
+        let topic = if is_named { real_topic } else { message.topic };
         let owned = |text: &Option<Cow<'_, str>>| text.as_deref().map(str::to_owned);
         let row = || MessageRow {
             place: record.place.clone(),
             log_offset: Some(record.offset),
             fate: self.recovered.fate(Some(record.offset)),
             what: RowContent::Message(Box::new(Message {
-                topic: message.topic.to_owned(),
+                topic: topic.to_owned(),
                 queue: message.queue_id,
                 queue_offset: message.queue_offset.unwrap_or(-1),
                 log_offset: record.stored.physical_offset,

@@ -1,0 +1,100 @@
+//! Exports each message once, although several filters select it or an earlier file has it.
+
+use super::Analysis;
+use crate::SimulationError;
+use serde::Deserialize;
+use std::collections::HashSet;
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
+use storescope_model::Progress;
+use storescope_model::broker::salvage::{ExportSelection, ExportSummary};
+
+/// The members of an exported line that do not describe its content.
+#[derive(Deserialize)]
+pub struct ExportedLine {
+    topic: String,
+    #[serde(alias = "queueId")]
+    partition: i32,
+    #[serde(alias = "physicalOffset")]
+    offset: i64,
+    /// A truncated log assigns its offsets again, so the time is part of the identity.
+    #[serde(alias = "storeTimestamp")]
+    timestamp: Option<i64>,
+    transaction: Option<String>,
+    #[serde(default)]
+    compressed: bool,
+}
+
+impl ExportedLine {
+    pub fn parse(line: &str) -> Option<Self> {
+        serde_json::from_str(line).ok()
+    }
+
+    fn identity(&self) -> (u64, i64, Option<i64>) {
+        let hasher = BuildHasherDefault::<DefaultHasher>::default();
+        let log = hasher.hash_one((&self.topic, self.partition));
+        (log, self.offset, self.timestamp)
+    }
+}
+
+/// Recognises the messages that an export already has.
+#[derive(Default)]
+pub struct ExportedSet(HashSet<(u64, i64, Option<i64>)>);
+
+impl ExportedSet {
+    /// Returns true if the message is new.
+    pub fn insert(&mut self, message: &ExportedLine) -> bool {
+        self.0.insert(message.identity())
+    }
+
+    /// Returns true if the message was in the set.
+    pub fn remove(&mut self, message: &ExportedLine) -> bool {
+        self.0.remove(&message.identity())
+    }
+}
+
+/// Exports the messages of all `selections`, apart from those that were `seen` before.
+pub fn export_each_once(
+    analysis: &Analysis,
+    selections: &[ExportSelection],
+    mut seen: ExportedSet,
+    write: &mut dyn FnMut(&str),
+    progress: &mut dyn FnMut(Progress),
+) -> Result<ExportSummary, SimulationError> {
+    let may_repeat = selections.len() > 1 || !seen.0.is_empty();
+    let mut total = ExportSummary::default();
+    for selection in selections {
+        let mut repeated = ExportSummary::default();
+        let write_if_new = &mut |line: &str| {
+            let message = may_repeat.then(|| ExportedLine::parse(line)).flatten();
+            let Some(message) = message.filter(|message| !seen.insert(message)) else {
+                return write(line);
+            };
+            for (count, applies) in [
+                (&mut repeated.exported, true),
+                (&mut repeated.undecided, message.transaction.is_some()),
+                (&mut repeated.still_compressed, message.compressed),
+            ] {
+                *count = count.saturating_add(applies.into());
+            }
+        };
+        let part = analysis.export(selection, write_if_new, progress)?;
+        for (sum, count, repeats) in [
+            (&mut total.exported, part.exported, repeated.exported),
+            (&mut total.undecided, part.undecided, repeated.undecided),
+            (
+                &mut total.still_compressed,
+                part.still_compressed,
+                repeated.still_compressed,
+            ),
+            (&mut total.refetched, part.refetched, 0),
+            (&mut total.undecoded, part.undecoded, 0),
+            (&mut total.rescued, part.rescued, 0),
+        ] {
+            *sum = sum.saturating_add(count.saturating_sub(repeats));
+        }
+        // No filter applies to damage, so each pass counts the same again.
+        total.destroyed = total.destroyed.max(part.destroyed);
+        total.damaged_ranges = total.damaged_ranges.max(part.damaged_ranges);
+    }
+    Ok(total)
+}

@@ -1,0 +1,85 @@
+//! Saves messages with their bodies as JSON Lines: an export, or the rows of a list.
+
+use super::error::WorkerError;
+use super::session::StoreSession;
+use crate::analysis::export::{ExportedLine, ExportedSet, export_each_once};
+use crate::operations;
+use std::io::Write;
+use storescope_model::Progress;
+use storescope_model::broker::salvage::ExportSummary;
+use storescope_model::contents::filter::Filter;
+use storescope_view::browse::message_export::MessageExport;
+
+impl StoreSession {
+    /// Writes the messages that `export` has, and none of the `earlier` ones. They are read from
+    /// the files as they were before any edit.
+    pub(super) fn export_messages(
+        &mut self,
+        export: &MessageExport,
+        earlier: &[MessageExport],
+        file: &mut impl Write,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<ExportSummary, WorkerError> {
+        let mut seen = ExportedSet::default();
+        for export in earlier {
+            let remember = &mut |line: &str| {
+                if let Some(message) = ExportedLine::parse(line) {
+                    seen.insert(&message);
+                }
+            };
+            self.run_export(export, ExportedSet::default(), remember, progress)?;
+        }
+        write_lines(file, |write| self.run_export(export, seen, write, progress))
+    }
+
+    fn run_export(
+        &mut self,
+        export: &MessageExport,
+        seen: ExportedSet,
+        write: &mut dyn FnMut(&str),
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<ExportSummary, WorkerError> {
+        let session = if export.is_after_repair {
+            self.repaired(progress)?
+        } else {
+            self
+        };
+        Ok(export_each_once(
+            &session.analysis,
+            &export.selections,
+            seen,
+            write,
+            progress,
+        )?)
+    }
+
+    /// Writes every row of the list of messages that has `filter`.
+    pub(super) fn save_rows(
+        &self,
+        filter: &Filter,
+        file: &mut impl Write,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<ExportSummary, WorkerError> {
+        let started = self.analysis.startup(progress)?;
+        let contents = self.browse_state.context(self.analysis.store());
+        let salvager = operations::salvager_for(contents.store, contents.asked)?;
+        write_lines(file, |write| {
+            Ok(salvager.export_rows(contents, started, filter, write, progress)?)
+        })
+    }
+}
+
+/// Writes each line that `export` produces. Fails if one of them could not be written.
+fn write_lines(
+    file: &mut impl Write,
+    export: impl FnOnce(&mut dyn FnMut(&str)) -> Result<ExportSummary, WorkerError>,
+) -> Result<ExportSummary, WorkerError> {
+    let mut written = Ok(());
+    let summary = export(&mut |line| {
+        if written.is_ok() {
+            written = writeln!(file, "{line}");
+        }
+    });
+    written?;
+    summary
+}
