@@ -584,7 +584,7 @@ fn is_export(question: &Question) -> bool {
             | Question::Report(_)
             | Question::ReportWithFigures { .. }
             | Question::Capsule { .. }
-            | Question::Link
+            | Question::Link { .. }
             | Question::Messages { .. }
             | Question::RowLines(_)
             | Question::Script { .. }
@@ -621,6 +621,7 @@ fn store_summary(
         capsule: opened.capsule.as_ref().map(|capsule| CapsuleSummary {
             is_whole: capsule.can_be_analysed_again(),
             with_names: capsule.with_names,
+            choices: capsule.choices.clone(),
             facts: capsule.facts(),
         }),
     }

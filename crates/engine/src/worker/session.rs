@@ -404,11 +404,13 @@ impl StoreSession {
             Question::Archive { steps } => Answer::Archive(write_download(download, |tar| {
                 self.export_edited_store_as_tar(&steps, now_ms, tar, progress)
             })),
-            Question::Capsule { with_names, page } => {
-                Answer::Capsule(write_download(download, |zip| {
-                    self.export_capsule(with_names, page.as_deref(), now_ms, zip, progress)
-                }))
-            }
+            Question::Capsule {
+                with_names,
+                page,
+                choices,
+            } => Answer::Capsule(write_download(download, |zip| {
+                self.export_capsule(with_names, page.as_deref(), &choices, now_ms, zip, progress)
+            })),
             Question::Messages { export, earlier } => {
                 Answer::Messages(write_download(download, |out| {
                     let summary = self.export_messages(&export, &earlier, out, progress)?;
@@ -418,9 +420,9 @@ impl StoreSession {
             Question::RowLines(filter) => Answer::Messages(write_download(download, |out| {
                 Ok((PENDING_URL, self.save_rows(&filter, out, progress)?))
             })),
-            Question::Link => {
-                Answer::Link(for_page(self.export_capsule_for_link(now_ms, progress)))
-            }
+            Question::Link { choices } => Answer::Link(for_page(
+                self.export_capsule_for_link(&choices, now_ms, progress),
+            )),
             other => self.browse(other)?,
         })
     }
@@ -626,6 +628,7 @@ impl StoreSession {
         &mut self,
         with_names: bool,
         page: Option<&str>,
+        choices: &str,
         now_ms: i64,
         capsule: &mut impl Write,
         progress: &mut dyn FnMut(Progress),
@@ -636,7 +639,8 @@ impl StoreSession {
             .analysis
             .starting_now()
             .with_finding(self.past_startup.clone());
-        let packed = analysis.capsule(with_names, created_ms, progress)?;
+        let mut packed = analysis.capsule(with_names, created_ms, progress)?;
+        packed.add_choices(choices);
         let written = match page {
             Some(page) => packed.write_page(page, capsule),
             None => packed.write(capsule),
@@ -649,13 +653,14 @@ impl StoreSession {
     /// Returns a capsule with redacted names, encoded for use in a URL.
     fn export_capsule_for_link(
         &mut self,
+        choices: &str,
         now_ms: i64,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<String, WorkerError> {
         let with_names = false;
         let page = None;
         let mut zip = Vec::new();
-        self.export_capsule(with_names, page, now_ms, &mut zip, progress)?;
+        self.export_capsule(with_names, page, choices, now_ms, &mut zip, progress)?;
         Ok(BASE64_URL_SAFE_NO_PAD.encode(zip))
     }
 

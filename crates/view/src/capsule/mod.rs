@@ -14,6 +14,7 @@
 //! | module | job |
 //! |---|---|
 //! | `checksums` | decides what the checksums cover |
+//! | [`choices`] | keeps the author's replies, state and filters |
 //! | [`cluster`] | writes and opens the capsule of several nodes, which has a format of its own |
 //! | [`pack`] | chooses the byte ranges to include and writes the .zip |
 //! | [`open`] | turns a capsule into a store |
@@ -29,6 +30,7 @@
 //! [`Evidence`]: storescope_model::evidence::Evidence
 
 pub mod checksums;
+pub mod choices;
 pub mod cluster;
 mod names;
 pub mod open;
@@ -88,6 +90,9 @@ pub struct Manifest {
     /// against the store before its edits.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub keeps_results: bool,
+    /// What the author had chosen on the page, as a URL fragment.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub choices: String,
     pub schema: String,
     /// The format version of the stored analysis results.
     #[serde(default = "first_version")]

@@ -3,7 +3,7 @@
 
 use super::{
     BYTES_FILE, EVIDENCE_FILE, MANIFEST_FILE, Manifest, REASON_NOT_INCLUDED, REASON_REDACTED,
-    SCHEMA, names, read_member, stored,
+    SCHEMA, choices, names, read_member, stored,
 };
 use std::rc::Rc;
 use storescope_bytes::store::partial_file::{AvailableRange, PartialFile};
@@ -94,6 +94,7 @@ fn restore_real_names(
             let mut aliases = Aliases::for_restoring_real_names(&table);
             evidence.rename(&mut aliases);
             manifest.apply_aliases(&mut aliases);
+            manifest.choices = choices::with_real_names(&manifest.choices, &table);
         }
         Err(warnings) => evidence.findings.extend(warnings),
     }

@@ -3,7 +3,8 @@
 
 use super::checksums::Checksums;
 use super::{
-    BYTES_FILE, EVIDENCE_FILE, MANIFEST_FILE, Manifest, ManifestFile, SCHEMA, names, stored,
+    BYTES_FILE, EVIDENCE_FILE, MANIFEST_FILE, Manifest, ManifestFile, SCHEMA, choices, names,
+    stored,
 };
 use crate::summary::edited_notice_from_findings;
 use std::collections::BTreeMap;
@@ -116,6 +117,7 @@ impl Contents {
         let manifest = Manifest {
             keeps_results: edited.is_some(),
             edited: edited.map(|notice| notice.to_string()),
+            choices: String::new(),
             schema: SCHEMA.to_owned(),
             evidence_version: stored::VERSION,
             tool: storescope_model::tool::version().to_owned(),
@@ -186,6 +188,14 @@ fn manifest_files(
 }
 
 impl PackedCapsule {
+    /// Adds what the author has chosen on the page, redacted if the capsule is.
+    pub fn add_choices(&mut self, chosen: &str) {
+        self.manifest.choices = match self.manifest.with_names {
+            true => chosen.to_owned(),
+            false => choices::redacted(chosen, &self.table),
+        };
+    }
+
     /// Returns the contents of the `.names.json` file: the real name for each placeholder, and a
     /// hash that identifies this saved analysis.
     pub fn table_as_json(&self) -> String {

@@ -197,4 +197,6 @@ pub struct CapsuleSummary {
     pub is_whole: bool,
     /// True if the saved analysis is not redacted. A redacted one contains no bytes of the store.
     pub with_names: bool,
+    /// See [`crate::capsule::choices`].
+    pub choices: String,
 }

@@ -133,9 +133,11 @@ pub enum Question {
     Capsule {
         with_names: bool,
         page: Option<String>,
+        /// See [`crate::capsule::choices`].
+        choices: String,
     },
     /// Exports a redacted copy of the analysis in base64, for use in a URL.
-    Link,
+    Link { choices: String },
     /// Exports intact messages as a JSON Lines file, apart from those of the `earlier` exports.
     /// Each export names its own state of the store.
     Messages {
@@ -289,7 +291,7 @@ impl Question {
             | Self::Capsule { .. }
             | Self::Messages { .. }
             | Self::RowLines(_)
-            | Self::Link => StoreSnapshotPoint::AfterReput,
+            | Self::Link { .. } => StoreSnapshotPoint::AfterReput,
             // These questions repeat the startup or its loss analysis. Only the worker that ran the
             // recovery has the necessary state.
             Self::Moments { .. }

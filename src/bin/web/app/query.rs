@@ -215,9 +215,10 @@ queries! {
     ExportReport { options: ReportOptions, figures: Vec<Figure> }
         = Question::ReportWithFigures { options, figures }
         => Answer::Report(String);
-    ExportCapsule { with_names: bool, page: Option<String> } = Question::Capsule { with_names, page }
+    ExportCapsule { with_names: bool, page: Option<String>, choices: String }
+        = Question::Capsule { with_names, page, choices }
         => Answer::Capsule(Result<(String, Option<String>), String>);
-    ExportLink = Question::Link
+    ExportLink { choices: String } = Question::Link { choices }
         => Answer::Link(Result<String, String>);
     ExportMessages { export: MessageExport, earlier: Vec<MessageExport> } = Question::Messages { export, earlier }
         => Answer::Messages(Result<(String, ExportSummary), String>);

@@ -94,3 +94,15 @@ fn a_capsule_opens_from_a_link_from_the_host_and_in_a_comparison() -> Result<()>
     assert_eq!(intact.console_errors()?, [""; 0]);
     Ok(())
 }
+
+#[test]
+fn a_link_has_its_authors_filter_without_the_search_text() -> Result<()> {
+    let filter = "&view=result&filter.losses=is%3Areadable%20key%3Asecret";
+    let sender = Browser::at_sample("flipped-byte", filter)?;
+    sender.advice()?;
+    let receiver = Browser::start()?;
+    receiver.goto(&copied_link(&sender)?)?;
+    let address = receiver.wait_for_hash("readable")?;
+    assert!(!address.contains("secret"), "{address}");
+    Ok(())
+}

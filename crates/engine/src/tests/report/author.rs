@@ -100,13 +100,19 @@ impl Author {
         let (_, zip) = self.ask(Question::Capsule {
             with_names,
             page: None,
+            choices: String::new(),
         });
         open_capsule(zip)
     }
 
     /// Copies a link, and opens it as its reader does.
     pub fn share_link(&mut self) -> Analysis {
-        match self.ask(Question::Link).0 {
+        match self
+            .ask(Question::Link {
+                choices: String::new(),
+            })
+            .0
+        {
             Answer::Link(Ok(text)) => open_capsule(BASE64_URL_SAFE_NO_PAD.decode(text).unwrap()),
             other => panic!("{other:?}"),
         }

@@ -122,6 +122,7 @@ fn every_export_of_an_edited_store_starts_with_a_notice() {
             let (_, zip) = ask(Question::Capsule {
                 with_names,
                 page: None,
+                choices: String::new(),
             });
             let mut dropped = Store::new("case.zip");
             dropped.insert(StorePath::new("case.zip"), Rc::new(zip));

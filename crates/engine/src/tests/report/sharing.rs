@@ -89,6 +89,7 @@ fn one_names_file_fits_every_capsule_of_a_result() {
             .ask(Question::Capsule {
                 with_names: false,
                 page: None,
+                choices: String::new(),
             })
             .0
         {

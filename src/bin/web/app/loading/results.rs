@@ -18,6 +18,7 @@ use storescope_model::result::losses::LossCount;
 use storescope_model::result::outcome::LARGE_LOG_BYTES;
 use storescope_model::result::preview::StartupPreview;
 use storescope_model::{Finding, Progress, Severity, ids};
+use storescope_view::capsule::choices;
 use storescope_view::navigation::route::View;
 use storescope_view::protocol::{OutcomeDetail, Response, StoreSummary};
 use storescope_view::results::overview::Overview;
@@ -241,10 +242,20 @@ impl Loader {
         load: LoadJob,
     ) {
         self.queries.forget_all();
-        self.current = Some(loaded.clone());
+        let former = self.current.replace(loaded.clone());
+        let is_new = former.is_none_or(|former| former.source != loaded.source);
         self.unmodified
             .take_if(|unmodified| !loaded.is_edited_copy_of(unmodified));
         router.show(load.source, load.options, loaded.initial_view());
+        let capsule = loaded.summary.capsule.as_ref();
+        if let Some(capsule) = capsule.filter(|it| is_new && !it.choices.is_empty()) {
+            let has_bytes = loaded.has_file_contents();
+            router.replace(choices::applied_to(
+                &capsule.choices,
+                router.route(),
+                has_bytes,
+            ));
+        }
         self.update_cluster(&loaded, &router.route().answers.cluster);
         self.screen = Screen::Recovery(loaded);
     }

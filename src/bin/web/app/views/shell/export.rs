@@ -22,6 +22,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use storescope_language::{Language, keys};
 use storescope_model::facts;
+use storescope_view::capsule::choices;
 use storescope_view::navigation::route::{
     INLINE_PREFIX, MAX_INLINE_CAPSULE, Route, StoreSource, View,
 };
@@ -109,6 +110,7 @@ pub fn ExportDialog(props: &ExportProps) -> Html {
         figures: (*figures).clone(),
         preview: preview.clone(),
         cluster: view.shown_cluster(),
+        choices: choices::of_route(&view.route),
     };
     // An open preview follows the names, the figures and the nodes. Typed text waits until its
     // field is left, because the worker renders the entire report.
@@ -189,6 +191,7 @@ pub fn ClusterExport(props: &ClusterExportProps) -> Html {
         figures: Vec::new(),
         preview: use_state(AttrValue::default),
         cluster: Some(props.cluster.clone()),
+        choices: String::new(),
     };
     let save_report =
         exporter.on_click(|exporter| exporter.export_report(Format::Html, &AuthorNotes::default()));
@@ -332,6 +335,7 @@ struct Exporter {
     figures: Vec<Figure>,
     preview: UseStateHandle<AttrValue>,
     cluster: Option<ShownCluster>,
+    choices: String,
 }
 
 impl Exporter {
@@ -450,7 +454,10 @@ impl Exporter {
         };
         match self.cluster.as_ref().map(ShownCluster::to_shared) {
             Some(cluster) => (self.queries).send(query::ExportClusterLink { cluster }, on_reply),
-            None => self.queries.send(query::ExportLink, on_reply),
+            None => {
+                let choices = self.choices.clone();
+                self.queries.send(query::ExportLink { choices }, on_reply);
+            }
         }
     }
 
@@ -461,6 +468,7 @@ impl Exporter {
             queries,
             with_names,
             cluster,
+            choices,
             ..
         } = self.clone();
         status.set(ExportStatus::Waiting);
@@ -485,7 +493,14 @@ impl Exporter {
                     },
                     save,
                 ),
-                None => queries.send(query::ExportCapsule { with_names, page }, save),
+                None => queries.send(
+                    query::ExportCapsule {
+                        with_names,
+                        page,
+                        choices,
+                    },
+                    save,
+                ),
             }
         });
     }
