@@ -22,6 +22,8 @@ pub struct BlobWriter {
     /// Stands for every chunk of zeros. Most of a store with default file sizes is preallocated,
     /// and a private window has room for only 2 GiB.
     zeros: Option<Blob>,
+    /// False in a WebKit page that was opened from disk, which cannot read its own blobs.
+    can_read_back: bool,
 }
 
 impl BlobWriter {
@@ -30,7 +32,9 @@ impl BlobWriter {
         let joined = (self.flush_chunk()).and_then(|()| Blob::new_with_blob_sequence(&self.parts));
         let blob = joined.map_err(|error| js::error_message(&error))?;
         // A browser without room creates the `Blob` all the same, and fails only to read it.
-        read_last_byte(&blob).map_err(|_| NO_ROOM)?;
+        if self.can_read_back {
+            read_last_byte(&blob).map_err(|_| NO_ROOM)?;
+        }
         Ok(blob)
     }
 
@@ -43,7 +47,9 @@ impl BlobWriter {
                 Blob::new_with_u8_array_sequence(&Array::of1(&bytes))?
             }
         };
-        self.parts.push(&chunk);
+        if self.parts.push(&chunk) == 1 {
+            self.can_read_back = read_last_byte(&chunk).is_ok();
+        }
         if is_blank {
             self.zeros = Some(chunk);
         }
