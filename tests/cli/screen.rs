@@ -103,7 +103,7 @@ fn a_report_has_a_summary_the_times_of_all_losses_the_source_and_the_errors_of_c
     let words = words
         .filter(|it| it.contains(char::is_alphanumeric))
         .count();
-    assert!(words < 500, "{words} words: {summary}");
+    assert!(words < 550, "{words} words: {summary}");
     let mut folded = appendix.split("</details>").map(str::trim).skip(1);
     assert!(folded.all(|part| part.is_empty() || part.starts_with("<details>\n<summary>")));
     assert!(

@@ -38,6 +38,10 @@ fn assert_verdict_count(outcome: &Outcome, lost: i64) {
     let counted = outcome.losses.unwrap();
     let counted = counted.permanently_lost_user_messages() + counted.refetched_user_messages();
     assert_eq!(counted, lost as u64, "{headline}");
+    // The losses under a version that cannot read the files are no prediction.
+    if headline.starts_with("This version cannot read") {
+        return;
+    }
     let said = format!(" {}\u{a0}", numbers::grouped(lost));
     let is_said = headline.starts_with("The broker will start.") && headline.contains(&said);
     assert!(lost == 0 || is_said, "{lost} are lost: {headline}");

@@ -98,7 +98,7 @@ fn a_capsule_opens_from_a_link_from_the_host_and_in_a_comparison() -> Result<()>
 #[test]
 fn a_link_has_its_authors_filter_without_the_search_text() -> Result<()> {
     let filter = "&view=result&filter.losses=is%3Areadable%20key%3Asecret";
-    let sender = Browser::at_sample("flipped-byte", filter)?;
+    let sender = Browser::at_sample("torn-tail", filter)?;
     sender.advice()?;
     let receiver = Browser::start()?;
     receiver.goto(&copied_link(&sender)?)?;
