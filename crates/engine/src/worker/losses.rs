@@ -6,6 +6,7 @@ use std::io::Write;
 use std::ops::Range;
 use storescope_bytes::store::ReadError;
 use storescope_language::Language;
+use storescope_language::escape::escape_control;
 use storescope_model::Progress;
 use storescope_model::contents::loss_table::{LossFilter, LossTable, LostRows, LostTopic};
 use storescope_model::result::losses::Loss;
@@ -130,8 +131,27 @@ impl<'s> LossList<'s> {
     }
 }
 
-/// Writes one row for each message of a run of losses.
+/// Writes one row for each message of a run of losses, escaped as the command line does.
 fn write_rows(text: &mut impl Write, format: ExportFormat, run: Loss) -> std::io::Result<()> {
     run.each()
-        .try_for_each(|loss| writeln!(text, "{}", format.row(&loss)))
+        .try_for_each(|loss| writeln!(text, "{}", escape_control(&format.row(&loss))))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use storescope_model::result::losses::Slot;
+
+    #[test]
+    fn a_key_that_damage_has_zeroed_stays_text() {
+        let slot = Slot::Partition {
+            partition: 0,
+            offset: 1,
+        };
+        let mut loss = Loss::bare("orders".to_owned(), slot);
+        loss.keys = Some("k\0".to_owned());
+        let mut csv = Vec::new();
+        write_rows(&mut csv, ExportFormat::Csv, loss).unwrap();
+        assert!(String::from_utf8(csv).unwrap().contains(",k\\u0000,"));
+    }
 }
