@@ -17,8 +17,8 @@ const PART_FOLDERS: [&str; 5] = [
     "config",
 ];
 const ARCHIVE_ENDINGS: [&str; 6] = [".zip", ".tar", ".gz", ".tgz", ".xz", ".zst"];
-/// The files that are given beside a store.
-const COMPANION_ENDINGS: [&str; 3] = [".conf", ".properties", SUMMARY_ENDING];
+/// The files that are given beside a store or a capsule.
+const COMPANION_ENDINGS: [&str; 4] = [".conf", ".properties", ".names.json", SUMMARY_ENDING];
 /// The files of which a store has one, so that a second one among other files belongs to another
 /// store. Dropped alone, it is a corrected copy.
 const UNIQUE_FILES: [&str; 3] = [
@@ -90,7 +90,7 @@ fn is_number(name: &str) -> bool {
 }
 
 /// Returns what a drop most likely means. Parts of a store are added, and another store replaces
-/// the open one. Nothing can be put into an archive, so only settings and summaries are added to
+/// the open one. Nothing can be put into an archive, so only its companion files are added to
 /// one. A pasted log is kept as evidence.
 pub fn default_action(open: Listing<'_>, dropped: Listing<'_>) -> DropAction {
     let repeats_file = UNIQUE_FILES
@@ -228,6 +228,13 @@ mod tests {
                 );
             }
         }
+    }
+
+    #[test]
+    fn a_names_file_is_added_to_the_open_capsule() {
+        let (capsule, names) = (paths("case.zip"), paths("case.names.json"));
+        let action = default_action(listing("", &capsule), listing("", &names));
+        assert_eq!(action, DropAction::Add);
     }
 
     #[test]
