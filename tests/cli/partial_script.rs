@@ -9,6 +9,10 @@ use crate::support::scratch::{Scratch, run};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
+use storescope_bytes::store::StorePath;
+use storescope_model::edit::Edit;
+use storescope_model::result::plan::Plan;
+use storescope_view::results::downloads::lacks_files_for_script;
 
 const OLDEST_TAKEN: &str = "commitlog/00000000000001835008";
 const DAMAGED_SEGMENT: &str = "orders-0/00000000000000001008.log";
@@ -102,6 +106,25 @@ fn the_last_files_of_a_commit_log_give_the_script_for_the_whole_store() {
 fn the_last_segment_of_a_partition_gives_the_script_for_the_whole_store() {
     let newer = "orders-0/00000000000000002000.log";
     assert_repairs_whole_store(&kafka(), DAMAGED_SEGMENT, &[".lock"], newer);
+}
+
+#[test]
+fn a_plan_that_rebuilds_queues_needs_the_older_log_files() {
+    let store = rocketmq();
+    let lacks_files = |store: &Scratch| {
+        let analysis = store.open();
+        let outcome = analysis.outcome(&mut drop).unwrap();
+        let mut plan = analysis.plans(&mut drop).unwrap()[0].clone();
+        let answer = |plan: &Plan| lacks_files_for_script(&outcome, plan);
+        plan.remedies[0].edits.clear();
+        plan.remedies.truncate(1);
+        let without_edits = answer(&plan);
+        plan.remedies[0].edits = vec![Edit::delete(StorePath::new("consumequeue/Orders"))];
+        [without_edits, answer(&plan)]
+    };
+    assert_eq!(lacks_files(&store), [false, false]);
+    fs::remove_file(store.store.join("lock")).unwrap();
+    assert_eq!(lacks_files(&store), [false, true]);
 }
 
 #[test]

@@ -4,6 +4,8 @@
 use super::salvage::Salvager;
 use crate::Outcome;
 use crate::edit::Edit;
+use crate::ids::file_roles;
+use crate::result::outcome::FileFate;
 use crate::result::partial_log::partial_log_finding;
 use std::collections::{BTreeMap, BTreeSet};
 use storescope_bytes::store::{Store, StorePath};
@@ -23,20 +25,22 @@ impl Omissions {
     pub fn of(salvager: &dyn Salvager, files: &Store, steps: &[Edit], outcome: &Outcome) -> Self {
         let changes = steps.iter().filter(|it| !matches!(it, Edit::Delete { .. }));
         let changed = BTreeSet::from_iter(changes.filter_map(Edit::path));
-        let unused = (files.files().map(|(path, _)| path))
-            .filter(|path| !salvager.uses_file(path) && !changed.contains(path));
+        let is_unused = |path: &&StorePath| {
+            let is_added = path.parent().as_str().is_empty() || path.name().starts_with('.');
+            !salvager.uses_file(path) && (is_added || salvager.is_foreign_entry(files, path))
+        };
+        let paths = files.files().map(|(path, _)| path);
+        let unused = paths.filter(|path| is_unused(path) && !changed.contains(path));
         let absent = (salvager.dispensable_entries(files).into_iter())
             .filter(|path| files.get(path).is_none() && !files.is_dir(path));
-        // The broker rebuilds a deleted folder from all of the log.
-        let reaches_back = |path| files.is_dir(path) || salvager.decides_scan_start(path);
-        let needs_older_files = steps.iter().filter_map(Edit::path).any(reaches_back)
+        let needs_older_files = rests_on_older_files(steps, outcome)
             || partial_log_finding(outcome).is_some_and(|it| it.is_serious());
+        let edited = BTreeSet::from_iter(steps.iter().filter_map(Edit::path));
+        let mut first_files = first_files(files);
+        first_files.retain(|folder, _| !needs_older_files && !edited.contains(folder));
         Self {
             entries: unused.cloned().chain(absent).collect(),
-            first_files: match needs_older_files {
-                true => BTreeMap::new(),
-                false => first_files(files),
-            },
+            first_files,
         }
     }
 
@@ -46,6 +50,25 @@ impl Omissions {
         name.starts_with(|it: char| it.is_ascii_digit())
             && first.is_some_and(|first| name < first.as_str())
     }
+}
+
+/// Returns true if `steps` make the recovery of a commit log begin elsewhere, or rebuild queues
+/// from it. The result then depends on log files that the unrepaired startup need not read.
+pub fn rests_on_older_files<'e>(
+    steps: impl IntoIterator<Item = &'e Edit>,
+    outcome: &Outcome,
+) -> bool {
+    let edited = BTreeSet::from_iter(steps.into_iter().filter_map(Edit::path));
+    let reaches_back = |file: &FileFate| match file.role.as_str() {
+        file_roles::ABORT | file_roles::CHECKPOINT => edited.contains(&file.path),
+        file_roles::CONSUME_QUEUE => {
+            let queue = file.path.parent();
+            let folders = [queue.parent().parent(), queue.parent(), queue];
+            folders.iter().any(|folder| edited.contains(folder))
+        }
+        _ => false,
+    };
+    !outcome.broker.has_partitions() && outcome.files.iter().any(reaches_back)
 }
 
 /// Finds the folders whose numbered files do not begin at zero.

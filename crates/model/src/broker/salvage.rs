@@ -184,11 +184,6 @@ pub trait Salvager {
         Vec::new()
     }
 
-    /// Returns true if a change to this file can make recovery read older log files.
-    fn decides_scan_start(&self, _path: &StorePath) -> bool {
-        false
-    }
-
     /// Returns true for a file or folder among the broker's own whose content it never reads, such
     /// as an operator's backup.
     fn is_foreign_entry(&self, _store: &Store, _path: &StorePath) -> bool {

@@ -206,10 +206,6 @@ impl Salvager for RocketMqSalvager {
         [layout::lock_file()].into_iter().chain(backup).collect()
     }
 
-    fn decides_scan_start(&self, path: &StorePath) -> bool {
-        [layout::checkpoint_file(), layout::abort_file()].contains(path)
-    }
-
     fn is_foreign_entry(&self, store: &Store, path: &StorePath) -> bool {
         super::open::file_use::is_foreign_entry(store, path)
     }

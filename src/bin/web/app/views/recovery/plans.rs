@@ -89,9 +89,9 @@ pub fn PlansView(props: &BackgroundRunProps) -> Html {
 /// Returns true if the route asks for the script of the best plan, and that plan has one.
 fn route_opens_best_script(view: &ViewProps) -> bool {
     let best = view.repair_plans().and_then(|plans| plans.get(BEST_PLAN));
-    best.is_some_and(|plan| has_script(plan, view))
-        && !lacks_files_for_script(&view.loaded.outcome)
-        && view.route.filter(View::Plans) == SCRIPT_FILTER
+    best.is_some_and(|plan| {
+        has_script(plan, view) && !lacks_files_for_script(&view.loaded.outcome, plan)
+    }) && view.route.filter(View::Plans) == SCRIPT_FILTER
 }
 
 /// Returns true if a plan changes the store, and can be carried out with the input files alone.
@@ -205,7 +205,7 @@ impl PlanCard<'_> {
                 if has_script(plan, view) {
                     <div class="row">
                         { self.render_timeline_button(view) }
-                        { render_missing_files(view).unwrap_or_else(|| self.render_script_button(open_script, props)) }
+                        { render_missing_files(plan, view).unwrap_or_else(|| self.render_script_button(open_script, props)) }
                         if is_whole_store(&view.loaded.outcome, Some(self.plans)) {
                             { self.render_archive_control(props) }
                         }
@@ -426,9 +426,9 @@ fn render_repair_command(view: &ViewProps) -> Html {
 }
 
 /// Asks for the files without which there is no script, if the input lacks any.
-pub(super) fn render_missing_files(view: &ViewProps) -> Option<Html> {
+pub(super) fn render_missing_files(plan: &Plan, view: &ViewProps) -> Option<Html> {
     let text = (view.language).sentence(keys::PLANS_SCRIPT_NEEDS_FILES, &facts! {});
-    lacks_files_for_script(&view.loaded.outcome)
+    lacks_files_for_script(&view.loaded.outcome, plan)
         .then(|| html! { <p class="needs-files">{ sentence::render_sentence(&text) }</p> })
 }
 

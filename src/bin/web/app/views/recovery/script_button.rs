@@ -22,7 +22,8 @@ enum ScriptState {
 pub fn ScriptButton(view: &ViewProps) -> Html {
     let language = view.language;
     let state = use_state(|| ScriptState::Idle);
-    if let Some(request) = render_missing_files(view) {
+    let best = view.repair_plans().and_then(<[_]>::first);
+    if let Some(request) = best.and_then(|plan| render_missing_files(plan, view)) {
         return request;
     }
     let onclick = {
