@@ -18,12 +18,20 @@ enum ScriptState {
     Failed(String),
 }
 
+#[derive(PartialEq, Properties)]
+pub struct ScriptButtonProps {
+    pub view: ViewProps,
+    /// The index among the repair plans.
+    pub plan: usize,
+}
+
 #[component]
-pub fn ScriptButton(view: &ViewProps) -> Html {
+pub fn ScriptButton(props: &ScriptButtonProps) -> Html {
+    let (view, index) = (&props.view, props.plan);
     let language = view.language;
     let state = use_state(|| ScriptState::Idle);
-    let best = view.repair_plans().and_then(<[_]>::first);
-    if let Some(request) = best.and_then(|plan| render_missing_files(plan, view)) {
+    let plan = view.repair_plans().and_then(|plans| plans.get(index));
+    if let Some(request) = plan.and_then(|plan| render_missing_files(plan, view)) {
         return request;
     }
     let onclick = {
@@ -31,7 +39,7 @@ pub fn ScriptButton(view: &ViewProps) -> Html {
         move |_: MouseEvent| {
             if *state != ScriptState::Working
                 && let Some(query) =
-                    script_query(view.repair_plans().unwrap_or_default(), 0, language)
+                    script_query(view.repair_plans().unwrap_or_default(), index, language)
             {
                 state.set(ScriptState::Working);
                 let state = state.setter();

@@ -199,18 +199,20 @@ pub fn render_copy_button(
     )
 }
 
-/// Renders the button that downloads the best plan's script, or opens the plans if it has none.
+/// Renders the button that downloads the script of the plan that the steps apply, or opens the
+/// plans if it has none.
 fn render_plan_button(view: &ViewProps) -> Option<Html> {
-    let best = view.repair_plans()?.first()?;
-    if best.is_unrepaired() {
-        return None;
-    }
+    let plan = view.with_diagnosis(|it| {
+        let steps = it.diagnosis.steps().iter();
+        (steps.chain(it.diagnosis.steps_without_copy())).find_map(|step| step.repair())
+    })?;
+    let best = view.repair_plans()?.get(plan)?;
     let onclick = view.navigate_on_click(view.route.in_view(View::Plans));
     Some(html! {
         if best.needs_a_backup() || !view.loaded.has_file_contents() {
             <button id="to-plans" {onclick}>{ view.language.text(keys::PLANS_SEE) }</button>
         } else {
-            <ScriptButton ..view.clone() />
+            <ScriptButton view={view.clone()} {plan} />
         }
     })
 }
