@@ -27,7 +27,14 @@ pub(crate) fn missing_older_file_findings(broker: &StartupContext<'_>) -> Vec<Fi
         return Vec::new();
     };
     let mut findings = log.older_log_file_findings();
-    findings.extend(log.older_queue_file_findings());
+    let queues = Vec::from_iter(log.older_queue_file_findings());
+    // The messages that those files point to would count as lost.
+    let is_selection = broker.store.get(&layout::lock_file()).is_none();
+    if is_selection && !queues.is_empty() {
+        let folder = layout::consume_queue_dir();
+        findings.push(MissingLogFilesCause::NotCleanedUp.limit(&folder));
+    }
+    findings.extend(queues);
     findings
 }
 

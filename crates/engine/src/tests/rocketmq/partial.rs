@@ -189,3 +189,17 @@ fn messages_that_seem_to_be_in_no_queue_come_with_the_missing_queue_files_name()
     part.files.extend(named);
     assert_eq!(recover_copy(&case, &part).hazards().next(), None);
 }
+
+/// The messages of the absent queue files would count as lost.
+#[test]
+fn a_selection_without_needed_queue_files_asks_for_them() {
+    let case = case("crash-intact");
+    let mut part = keep_last_files(1, is_queue, &case.store());
+    let asks = |part: &StoreFiles| {
+        let outcome = recover_copy(&case, part);
+        finding_with_id(&outcome, "partial-copy").is_some_and(Finding::is_serious)
+    };
+    assert!(!asks(&part));
+    part.files.remove("lock");
+    assert!(asks(&part));
+}
