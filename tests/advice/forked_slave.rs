@@ -68,5 +68,5 @@ fn damage_before_dispatched_messages_is_no_fork() {
 fn a_slave_without_a_master_exports_its_later_messages() {
     let store = slave().with("--replicas 1");
     assert!(!is_forked(&store));
-    assert!(screen(&store).contains("36 lost messages"));
+    assert!(screen(&store).contains("intact copy (at least 36)"));
 }

@@ -93,9 +93,8 @@ fn a_selection_of_files_gets_a_request_for_the_rest_and_no_download() -> Result<
 #[test]
 fn the_step_of_a_plan_that_is_not_the_first_has_its_script() -> Result<()> {
     let cases = Path::new(env!("CARGO_MANIFEST_DIR")).join("../cases/advice/problems");
-    let browser = Browser::on_start_page()?;
     let archive = cases.join("rocketmq-delay-offsets-emptied.tar.gz");
-    browser.drop_paths("body", &[archive])?;
+    let browser = crate::stores::open_at_startup_time(&archive.canonicalize()?)?;
     let script = crate::picture::download(&browser, &["#get-script"], "storescope-plan.sh")?;
     assert!(String::from_utf8(script)?.contains("put 'config/delayOffset.json'"));
     Ok(())

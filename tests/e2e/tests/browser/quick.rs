@@ -1,7 +1,7 @@
 //! For a log over 2 GiB, the page shows a provisional answer while it reads the older files.
 
 use crate::stores;
-use crate::texts::{assert_text, english};
+use crate::texts::english;
 use e2e::{Browser, Result};
 use serde_json::json;
 
@@ -38,8 +38,11 @@ fn the_user_can_stop_with_the_quick_answer_and_resume() -> Result<()> {
     let provisional = browser.text("#verdict")?;
     assert!(provisional.starts_with(english("unread.provisional")));
     assert!(provisional.contains(UNREAD), "{provisional}");
-    browser.wait_for_element("#give-up")?;
-    assert_text(&browser.text("#give-up")?, "unread.stop", &[]);
+    // On a busy host, the button of the quick query can still be there.
+    let label = "return document.querySelector('#give-up')?.textContent";
+    browser.wait_for("the button that keeps the quick answer", |browser| {
+        Ok(browser.js(label, &json!([]))? == english("unread.stop"))
+    })?;
 
     browser.click_while_busy("#give-up")?;
     browser.wait_for_element("#quick-answer")?;
