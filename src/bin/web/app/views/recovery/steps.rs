@@ -44,7 +44,7 @@ pub fn render_steps(view: &ViewProps, summary: Option<&Summary>) -> Html {
             if starts_at_once { { render_conditions(&summary.conditions) } }
             { question.render_with_steps(summary, render) }
             if !starts_at_once { { render_conditions(&summary.conditions) } }
-            { render_way_to_consumers(view) }
+            <WayToConsumers ..view.clone() />
         </>
     }
 }
@@ -69,18 +69,28 @@ pub fn render_way_to_report(view: &ViewProps) -> Html {
 }
 
 /// Leads to the Consumers section, if a group there needs attention.
-fn render_way_to_consumers(view: &ViewProps) -> Option<Html> {
-    let plans = view.repair_plans().unwrap_or_default();
-    let groups = consumer_groups_under_plans(view.loaded_consumer_offsets()?, plans);
-    groups.iter().find(|group| group.needs_attention())?;
-    let onclick = view.navigate_on_click(view.route.in_view(View::Positions));
-    Some(html! {
-        <section>
-            <button id="to-positions" class="plain link" {onclick}>
-                { view.language.text(keys::RESULT_CONSUMERS) }
-            </button>
-        </section>
-    })
+#[component]
+fn WayToConsumers(view: &ViewProps) -> Html {
+    // This sorts every queue of every group, and the steps are rendered at each move of the
+    // timeline.
+    let sources = (view.consumer_offsets.clone(), view.background.plans.clone());
+    let is_needed = use_memo(sources, |_| {
+        let plans = view.repair_plans().unwrap_or_default();
+        view.loaded_consumer_offsets().is_some_and(|offsets| {
+            let groups = consumer_groups_under_plans(offsets, plans);
+            groups.iter().any(|group| group.needs_attention())
+        })
+    });
+    html! {
+        if *is_needed {
+            <section>
+                <button id="to-positions" class="plain link"
+                        onclick={view.navigate_on_click(view.route.in_view(View::Positions))}>
+                    { view.language.text(keys::RESULT_CONSUMERS) }
+                </button>
+            </section>
+        }
+    }
 }
 
 pub fn render_way_back(view: &ViewProps) -> Html {
