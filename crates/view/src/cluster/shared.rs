@@ -1,11 +1,10 @@
 //! The result of a cluster as its author saw it, from which its report and its capsule are made.
 
 use super::words::invocation_for_copies;
-use crate::summary::Invocation;
+use crate::summary::{Invocation, past_startup_finding};
 use serde::{Deserialize, Serialize};
 use storescope_language::{Language, Sentence};
 use storescope_model::contents::replicas::ReplicaComparison;
-use storescope_model::{Finding, Severity, facts, ids};
 
 /// The user's choices for the startup of all nodes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -34,13 +33,8 @@ impl ClusterStartup {
 
     /// Says that the startup is in the past, if it is.
     pub fn past_notice(&self, language: Language) -> Option<Sentence> {
-        let facts = facts! { time = self.at.filter(|_| self.is_past)? };
-        Some(language.finding(&Finding::new(
-            ids::PAST_STARTUP,
-            Severity::Info,
-            None,
-            facts,
-        )))
+        let at = self.at.filter(|_| self.is_past)?;
+        Some(language.finding(&past_startup_finding(at)))
     }
 }
 

@@ -32,9 +32,12 @@ fn reports_edited_store(finding: &Finding) -> bool {
 pub fn past_startup(at_ms: i64, now_ms: i64) -> Option<Finding> {
     /// A time that was typed in as the present stays that for a while.
     const GRACE_MS: i64 = 10 * 60_000;
+    (at_ms < now_ms.saturating_sub(GRACE_MS)).then(|| past_startup_finding(at_ms))
+}
+
+pub(crate) fn past_startup_finding(at_ms: i64) -> Finding {
     let facts = facts! { time = at_ms };
-    (at_ms < now_ms.saturating_sub(GRACE_MS))
-        .then(|| Finding::new(ids::PAST_STARTUP, Severity::Info, None, facts))
+    Finding::new(ids::PAST_STARTUP, Severity::Info, None, facts)
 }
 
 /// Returns true for a result that was saved with a [`past_startup`].

@@ -39,6 +39,7 @@ pub use conditions::plan_conditions;
 pub use consequence::consequence;
 pub(crate) use consequence::startup_result;
 pub use cost_labels::CostLabels;
+pub(crate) use hypothetical::past_startup_finding;
 pub use hypothetical::{
     edited_notice, edited_notice_from_findings, is_edited, is_saved_past, past_notice, past_startup,
 };
