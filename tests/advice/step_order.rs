@@ -97,6 +97,9 @@ fn absent_batch_queues_are_asked_for_instead_of_blaming_the_offsets() {
     let has = |id: &str| findings.iter().any(|finding| finding["id"] == id);
     assert!(has("batch-queues-absent") && !has("hazard-misplaced") && !has("hazard-offset-again"));
     assert_order(&store, &["together with its batchconsumequeue/"]);
+    let outcome = store.open().outcome(&mut drop).unwrap();
+    assert!(outcome.counts.queue_entries_rebuilt > 0);
+    assert_eq!(outcome.known_rebuilt_queue_entries(), 0);
 }
 
 #[test]

@@ -41,9 +41,11 @@ impl QueueCoverage {
 impl Outcome {
     /// Returns the coverage of an input without the directory of the queues, if a queue is absent.
     pub fn queue_coverage(&self) -> Option<QueueCoverage> {
-        if !self.findings.iter().any(shows_queues_left_out) {
-            return None;
-        }
+        let is_selection = self.findings.iter().any(shows_queues_left_out);
+        is_selection.then(|| self.queues_without_files())?
+    }
+
+    fn queues_without_files(&self) -> Option<QueueCoverage> {
         let mut kinds: Vec<LaneKind> = self.map.lanes.iter().map(|lane| lane.kind).collect();
         let mut coverage = QueueCoverage {
             provided: kinds
@@ -75,8 +77,16 @@ impl Outcome {
 
     /// Counts the rebuilt queue entries, without those of queues that were left out of the input.
     pub fn known_rebuilt_queue_entries(&self) -> u64 {
-        let unknown = self
-            .queue_coverage()
+        // The simulation puts the messages of absent batch queues into new ordinary ones.
+        let lacks_queues =
+            |it: &Finding| shows_queues_left_out(it) || it.id == ids::BATCH_QUEUES_ABSENT;
+        let absent = self
+            .findings
+            .iter()
+            .any(lacks_queues)
+            .then(|| self.queues_without_files());
+        let unknown = absent
+            .flatten()
             .map_or(0, |coverage| coverage.absent_entries);
         self.counts.queue_entries_rebuilt.saturating_sub(unknown)
     }
