@@ -103,7 +103,7 @@ fn draw_logs(
         .filter_map(|log| picture.draw_log(log))
         .collect();
     if let n @ 1.. = differing.saturating_sub(MAX_LOGS) {
-        let risk = picture.describe_risk(logs);
+        let risk = picture.describe_risk(logs, keys::CLUSTER_PICTURE_AT_RISK);
         let facts = facts! { n = n, risk = risk.unwrap_or_default() };
         let more = match state {
             StoreState::Repaired => language.plain(keys::CLUSTER_PICTURE_MORE_REPAIRED, &facts),
@@ -160,6 +160,17 @@ fn is_affected(log: &ComparedLog) -> bool {
         || !log.repair.holes.is_empty()
 }
 
+/// Counts the messages of a log that only the repair saves.
+fn count_at_risk(log: &ComparedLog) -> u64 {
+    let repair = &log.repair;
+    let counts = [
+        repair.at_risk.unwrap_or(0),
+        repair.forked,
+        repair.after_hole,
+    ];
+    counts.into_iter().fold(0, u64::saturating_add)
+}
+
 struct Picture<'p> {
     diagnosis: &'p ClusterDiagnosis<'p>,
     state: StoreState,
@@ -181,22 +192,33 @@ impl Picture<'_> {
         (self.width / 4.0).min(160.0)
     }
 
+    /// Returns the key of the text that counts the messages at risk. It explains a count that
+    /// exceeds what any copy lacks, because the picture has both numbers side by side.
+    fn label_of_risk(&self, log: &ComparedLog) -> &'static str {
+        let missing = log.nodes.iter().map(|copy| copy.missing).max();
+        if missing.is_some_and(|missing| (1..count_at_risk(log)).contains(&missing)) {
+            keys::CLUSTER_PICTURE_AT_RISK_TRUNCATED
+        } else {
+            keys::CLUSTER_PICTURE_AT_RISK
+        }
+    }
+
     /// Counts the user messages of `logs` that only the repair saves, and those that no node has,
     /// so that the picture adds up to the headline.
-    fn describe_risk<'l>(&self, logs: impl IntoIterator<Item = &'l ComparedLog>) -> Option<String> {
+    fn describe_risk<'l>(
+        &self,
+        logs: impl IntoIterator<Item = &'l ComparedLog>,
+        label: &str,
+    ) -> Option<String> {
         let has_partitions = self.diagnosis.comparison.has_partitions;
         let (mut at_risk, mut nowhere) = (0u64, 0u64);
-        for repair in logs.into_iter().map(|log| &log.repair) {
+        for log in logs {
+            let repair = &log.repair;
             if repair.is_internal || repair.refusal.is_some() {
                 continue;
             }
             if self.state != StoreState::Repaired {
-                let counts = [
-                    repair.at_risk.unwrap_or(0),
-                    repair.forked,
-                    repair.after_hole,
-                ];
-                at_risk = counts.into_iter().fold(at_risk, u64::saturating_add);
+                at_risk = at_risk.saturating_add(count_at_risk(log));
             }
             // The offsets of a commit log count bytes.
             let holes = repair.holes.iter().filter(|_| has_partitions);
@@ -205,10 +227,7 @@ impl Picture<'_> {
                 .chain([repair.lost_tail])
                 .fold(nowhere, u64::saturating_add);
         }
-        let parts = [
-            (keys::CLUSTER_PICTURE_AT_RISK, at_risk),
-            (keys::CLUSTER_PICTURE_NOWHERE, nowhere),
-        ];
+        let parts = [(label, at_risk), (keys::CLUSTER_PICTURE_NOWHERE, nowhere)];
         let parts = parts.into_iter().filter(|(_, n)| *n > 0);
         let parts =
             Vec::from_iter(parts.map(|(key, n)| self.language.plain(key, &facts! { n = n })));
@@ -391,7 +410,11 @@ impl Picture<'_> {
             text("tick", left, baseline, first),
             text_ending_at("tick", left + width, baseline, last),
         ];
-        if let Some(risk) = self.describe_risk([log]).filter(|it| text_width(it) < room) {
+        let texts = [self.label_of_risk(log), keys::CLUSTER_PICTURE_AT_RISK];
+        let mut risks = texts
+            .into_iter()
+            .filter_map(|key| self.describe_risk([log], key));
+        if let Some(risk) = risks.find(|risk| text_width(risk) < room) {
             elements.push(text(
                 "count",
                 left + (width - text_width(&risk)) / 2.0,
