@@ -33,9 +33,9 @@ impl Omissions {
         let unused = paths.filter(|path| is_unused(path) && !changed.contains(path));
         let absent = (salvager.dispensable_entries(files).into_iter())
             .filter(|path| files.get(path).is_none() && !files.is_dir(path));
-        let needs_older_files = rests_on_older_files(steps, outcome)
+        let edited = edited_paths(steps);
+        let needs_older_files = reaches_older_files(&edited, outcome)
             || partial_log_finding(outcome).is_some_and(|it| it.is_serious());
-        let edited = BTreeSet::from_iter(steps.iter().filter_map(Edit::path));
         let mut first_files = first_files(files);
         first_files.retain(|folder, _| !needs_older_files && !edited.contains(folder));
         Self {
@@ -58,7 +58,14 @@ pub fn rests_on_older_files<'e>(
     steps: impl IntoIterator<Item = &'e Edit>,
     outcome: &Outcome,
 ) -> bool {
-    let edited = BTreeSet::from_iter(steps.into_iter().filter_map(Edit::path));
+    reaches_older_files(&edited_paths(steps), outcome)
+}
+
+fn edited_paths<'e>(steps: impl IntoIterator<Item = &'e Edit>) -> BTreeSet<&'e StorePath> {
+    steps.into_iter().filter_map(Edit::path).collect()
+}
+
+fn reaches_older_files(edited: &BTreeSet<&StorePath>, outcome: &Outcome) -> bool {
     let reaches_back = |file: &FileFate| match file.role.as_str() {
         file_roles::ABORT | file_roles::CHECKPOINT => edited.contains(&file.path),
         file_roles::CONSUME_QUEUE => {
