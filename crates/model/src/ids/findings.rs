@@ -666,6 +666,7 @@ findings! {
         pub CAPSULE_UNREAD = "capsule-unread",
         pub CAPSULE_UNUSED = "capsule-unused" as InputNote,
         pub CHANGED_COPY = "changed-copy",
+        pub CONFIG_WANTED = "config-wanted",
         pub CONF_KEY_AFTER_BOM = "conf-key-after-bom",
         pub CONF_KEY_TOO_NEW = "conf-key-too-new",
         pub CONF_KEY_UNKNOWN = "conf-key-unknown",
