@@ -114,8 +114,9 @@ fn a_plan_that_rebuilds_queues_needs_the_older_log_files() {
     let lacks_files = |store: &Scratch| {
         let analysis = store.open();
         let outcome = analysis.outcome(&mut drop).unwrap();
-        let mut plan = analysis.plans(&mut drop).unwrap()[0].clone();
-        let answer = |plan: &Plan| lacks_files_for_script(&outcome, plan);
+        let plans = analysis.plans(&mut drop).unwrap();
+        let mut plan = plans[0].clone();
+        let answer = |plan: &Plan| lacks_files_for_script(&outcome, Some(plans), plan);
         plan.remedies[0].edits.clear();
         plan.remedies.truncate(1);
         let without_edits = answer(&plan);
@@ -125,6 +126,20 @@ fn a_plan_that_rebuilds_queues_needs_the_older_log_files() {
     assert_eq!(lacks_files(&store), [false, false]);
     fs::remove_file(store.store.join("lock")).unwrap();
     assert_eq!(lacks_files(&store), [false, true]);
+}
+
+#[test]
+fn the_retention_time_from_the_newest_files_says_that_it_covers_only_those() {
+    const A_YEAR_LATER: &str = "recover --at 2028-01-01T00:00";
+    let store = rocketmq();
+    let printed = || String::from_utf8(store.run(A_YEAR_LATER).stdout).unwrap();
+    let is_limited = |printed: String| {
+        assert!(printed.contains("fileReservedTime="), "{printed}");
+        crate::support::texts::shows(&printed, "fix.retention-of-part")
+    };
+    assert!(!is_limited(printed()));
+    fs::remove_file(store.store.join("lock")).unwrap();
+    assert!(is_limited(printed()));
 }
 
 #[test]

@@ -54,6 +54,7 @@ impl Assessed<'_> {
             files: incomplete.unwrap_or_else(|| self.files(own.files)),
             role: self.role(own.role),
             space: self.space(),
+            extent: own.extent,
             owners: owners(self.store, self.options),
             unflushed_after: own
                 .unflushed_after

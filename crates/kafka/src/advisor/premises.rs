@@ -14,7 +14,7 @@ use crate::open::replicas::NodeReplicationState;
 use crate::startup::disks;
 use storescope_bytes::store::{Store, StorePath};
 use storescope_model::ids::node_roles;
-use storescope_model::result::basis::{Premise, PremiseState};
+use storescope_model::result::basis::{InputExtent, Premise, PremiseState};
 use storescope_model::result::claim::contradiction;
 use storescope_model::result::effects::ReplicationRole;
 use storescope_model::result::outcome::Fate;
@@ -59,6 +59,8 @@ pub(super) fn premises(
         role,
         files,
         unflushed_after,
+        // No file of a log directory shows that the others were chosen.
+        extent: InputExtent::Whole,
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::{RecoveryOptions, RecoveryResult};
 use crate::ids::node_roles;
-use crate::result::basis::{Premise, PremiseState};
+use crate::result::basis::{InputExtent, Premise, PremiseState};
 use crate::result::claim::Claim;
 use crate::result::destruction::{Deletion, DestructionRules};
 use crate::result::effects::StartupSideEffects;
@@ -159,6 +159,7 @@ pub struct BrokerPremises {
     /// The time of the last message that startup keeps, if later ones may have been acknowledged
     /// without reaching the disk.
     pub unflushed_after: Option<i64>,
+    pub extent: InputExtent,
 }
 
 impl BrokerPremises {
@@ -168,6 +169,7 @@ impl BrokerPremises {
             role: Premise::new(PremiseState::Unknown, node_roles::UNKNOWN),
             files: Premise::new(PremiseState::Unknown, "files.not-assessed"),
             unflushed_after: None,
+            extent: InputExtent::Whole,
         }
     }
 }

@@ -200,7 +200,7 @@ redactions! {
         ::ListLosses {}
         ::DoWithout {}
     NamedDamage { place; kind }
-    Basis { version, settings, files, role, space, owners; unflushed_after }
+    Basis { version, settings, files, role, space, owners; unflushed_after, extent }
     Premise { facts, id: keep; state, is_decisive }
     Claim { finding; subject, state, compared }
     ManualPrerequisite { finding; action }

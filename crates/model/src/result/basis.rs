@@ -80,6 +80,25 @@ impl Premise {
     }
 }
 
+/// How much of the broker's directory the input is.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum InputExtent {
+    /// Nothing shows that someone has chosen the files.
+    #[default]
+    Whole,
+    /// Someone has chosen the files, and the log begins at its first offset.
+    Selection,
+    /// Someone has chosen the files, and the broker may have older ones of the log.
+    NewestFiles,
+}
+
+impl InputExtent {
+    pub fn is_whole(&self) -> bool {
+        *self == Self::Whole
+    }
+}
+
 /// Everything that the advice assumes. The type has no default, so that leaving out a premise does
 /// not compile.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -94,6 +113,8 @@ pub struct Basis {
     /// The time of the last stored message in Unix milliseconds, if later messages may have been
     /// acknowledged without reaching the disk.
     pub unflushed_after: Option<i64>,
+    #[serde(default, skip_serializing_if = "InputExtent::is_whole")]
+    pub extent: InputExtent,
 }
 
 impl Basis {

@@ -1,6 +1,6 @@
 //! Derives the premises that an outcome shows by itself, and finds the basis of a list of plans.
 
-use super::basis::{Basis, Premise, PremiseState};
+use super::basis::{Basis, InputExtent, Premise, PremiseState};
 use super::outcome::{EndKind, Outcome};
 use super::plan::Plan;
 use crate::effect::Cure;
@@ -70,6 +70,7 @@ impl Basis {
             space: unknown("space.unknown"),
             owners: unknown("owners.unknown"),
             unflushed_after: None,
+            extent: InputExtent::Whole,
         });
         // A read can also fail after the assessment.
         if outcome.end.kind == EndKind::Unreadable || incomplete_input(&outcome.findings).is_some()

@@ -4,14 +4,15 @@
 use crate::contents::inspect::settings_of;
 use crate::format::layout;
 use crate::ids;
-use crate::open::replication;
+use crate::open::{parts, replication};
 use crate::options::{FLUSH_TYPE, SYNC_FLUSH};
+use crate::records;
 use storescope_bytes::store::Store;
 use storescope_model::broker::advisor::BrokerPremises;
 use storescope_model::broker::{RecoveryOptions, RecoveryResult};
 use storescope_model::effect::Cure;
 use storescope_model::facts;
-use storescope_model::result::basis::{Premise, PremiseState};
+use storescope_model::result::basis::{InputExtent, Premise, PremiseState};
 use storescope_model::result::effects::ReplicationRole;
 use storescope_model::result::premises::FILES_COMPLETE;
 use storescope_model::retention::RetentionForecast;
@@ -35,10 +36,24 @@ pub(super) fn premises(
     let mut times = started.outcome.map.clock.iter().map(|(_, time)| *time);
     BrokerPremises {
         role: premise,
+        extent: extent(store),
         files: files_premise(store, &started.outcome),
         unflushed_after: times
             .next_back()
             .filter(|time| may_lack_messages && *time > 0),
+    }
+}
+
+fn extent(store: &Store) -> InputExtent {
+    if !parts::is_selection(store) {
+        InputExtent::Whole
+    } else if records::commit_log_files(store)
+        .iter()
+        .any(|(start, _)| *start == 0)
+    {
+        InputExtent::Selection
+    } else {
+        InputExtent::NewestFiles
     }
 }
 
@@ -51,8 +66,7 @@ fn files_premise(store: &Store, outcome: &Outcome) -> Premise {
         Premise::new(PremiseState::Read, "files.missing")
     } else if !store.is_dir(&layout::config_dir()) {
         Premise::new(PremiseState::Unknown, "files.no-config")
-    } else if store.get(&layout::lock_file()).is_none() {
-        // Every broker creates this file, so the input is a selection of its files.
+    } else if parts::is_selection(store) {
         Premise::new(PremiseState::Unknown, "files.unchecked")
     } else {
         Premise::new(PremiseState::Read, FILES_COMPLETE)

@@ -7,6 +7,7 @@
 
 use crate::format::layout;
 use crate::ids;
+use crate::open::parts::is_selection;
 use crate::release::{CleanShutdownScanStart, ReputStart};
 use crate::startup::queues::consume_queues::first_log_offset;
 use crate::startup::recover::RecoveryMode;
@@ -29,8 +30,7 @@ pub(crate) fn missing_older_file_findings(broker: &StartupContext<'_>) -> Vec<Fi
     let mut findings = log.older_log_file_findings();
     let queues = Vec::from_iter(log.older_queue_file_findings());
     // The messages that those files point to would count as lost.
-    let is_selection = broker.store.get(&layout::lock_file()).is_none();
-    if is_selection && !queues.is_empty() {
+    if is_selection(broker.store) && !queues.is_empty() {
         let folder = layout::consume_queue_dir();
         findings.push(MissingLogFilesCause::NotCleanedUp.limit(&folder));
     }
@@ -112,7 +112,7 @@ impl<'b, 's> ProvidedLogFiles<'b, 's> {
         // A `lock` file suggests that the user provided the entire store. If retention explains the
         // missing files, there is nothing to ask for. Otherwise the broker probably stopped during
         // retention, before it deleted the matching queue files.
-        if self.broker.store.get(&layout::lock_file()).is_some() {
+        if !is_selection(self.broker.store) {
             if cause == MissingLogFilesCause::Unexplained {
                 return None;
             }

@@ -12,6 +12,12 @@ use storescope_model::broker::RecoveryOptions;
 use storescope_model::facts;
 use storescope_model::{Finding, Scope, Severity};
 
+/// Returns true if someone has chosen the files of the input. It then lacks `lock`, which every
+/// broker creates.
+pub(crate) fn is_selection(store: &Store) -> bool {
+    store.get(&layout::lock_file()).is_none()
+}
+
 /// Returns the standard files and folders that the user left out of the input. The result is empty
 /// for a store with a `lock` file: every broker creates that file and never deletes it, so its
 /// presence suggests that the entire store was copied.

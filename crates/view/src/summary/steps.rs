@@ -16,7 +16,7 @@ use storescope_model::facts;
 use storescope_model::finding::FindingRole;
 use storescope_model::ids::node_roles;
 use storescope_model::result::advice::AdvisedAction;
-use storescope_model::result::basis::Subject;
+use storescope_model::result::basis::{InputExtent, Subject};
 use storescope_model::result::plan::Plan;
 use storescope_model::result::problem::Remedy;
 use storescope_model::{Fact, Facts, Finding, ids};
@@ -34,6 +34,9 @@ pub(super) fn describe_steps(
     for step in steps {
         let mut parts = words.describe(step);
         parts.retain(|part| !part.sentence.is_empty());
+        let caveat = words.limit_of_retention_value(step);
+        let last = parts.pop().map(|last| last.with_reason(caveat));
+        parts.extend(last);
         for command in parts.iter_mut().flat_map(|part| &mut part.commands) {
             words.separate_from_sent_exports(step, command);
         }
@@ -122,6 +125,18 @@ impl StepWords<'_> {
         if step.exports_losses() {
             self.sent_exports.push(file);
         }
+    }
+
+    /// Says that a retention time was computed from the newest files alone, if it was.
+    fn limit_of_retention_value(&self, step: &AdvisedStep) -> Sentence {
+        let (StepKind::Apply(remedies) | StepKind::KeepExpired(remedies)) = &step.kind else {
+            return Sentence::default();
+        };
+        let mut findings = remedies.iter().filter_map(Remedy::finding);
+        let is_limited = self.context.diagnosis.basis().extent == InputExtent::NewestFiles
+            && findings.any(|finding| finding.facts.contains_key("enough"));
+        let caveat = is_limited.then(|| self.context.text(keys::FIX_RETENTION_OF_PART));
+        caveat.unwrap_or_default()
     }
 
     fn describe(&self, step: &AdvisedStep) -> Vec<DescribedStep> {

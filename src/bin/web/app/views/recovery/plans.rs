@@ -90,7 +90,8 @@ pub fn PlansView(props: &BackgroundRunProps) -> Html {
 fn route_opens_best_script(view: &ViewProps) -> bool {
     let best = view.repair_plans().and_then(|plans| plans.get(BEST_PLAN));
     best.is_some_and(|plan| {
-        has_script(plan, view) && !lacks_files_for_script(&view.loaded.outcome, plan)
+        has_script(plan, view)
+            && !lacks_files_for_script(&view.loaded.outcome, view.repair_plans(), plan)
     }) && view.route.filter(View::Plans) == SCRIPT_FILTER
 }
 
@@ -428,7 +429,7 @@ fn render_repair_command(view: &ViewProps) -> Html {
 /// Asks for the files without which there is no script, if the input lacks any.
 pub(super) fn render_missing_files(plan: &Plan, view: &ViewProps) -> Option<Html> {
     let text = (view.language).sentence(keys::PLANS_SCRIPT_NEEDS_FILES, &facts! {});
-    lacks_files_for_script(&view.loaded.outcome, plan)
+    lacks_files_for_script(&view.loaded.outcome, view.repair_plans(), plan)
         .then(|| html! { <p class="needs-files">{ sentence::render_sentence(&text) }</p> })
 }
 
