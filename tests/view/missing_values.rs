@@ -66,6 +66,7 @@ fn evidence(analysis: &Analysis) -> Evidence {
         inputs: None,
         first_hour: Vec::new(),
         damage: Vec::new(),
+        times: Vec::new(),
         lost_topics: None,
         losses: Some(lost),
         outcome,

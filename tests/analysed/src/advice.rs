@@ -50,6 +50,7 @@ pub fn bare_evidence(outcome: Outcome) -> Evidence {
         lost_topics: None,
         first_hour: Vec::new(),
         damage: Vec::new(),
+        times: Vec::new(),
     }
 }
 

@@ -91,9 +91,9 @@ impl Analysis {
         } else {
             (None, None)
         };
-        let damaged_ranges = self
-            .damaged_ranges(&assessment.losses.iter().collect())
-            .unwrap_or_default();
+        let loss_map = assessment.losses.iter().collect();
+        let damaged_ranges = self.damaged_ranges(&loss_map).unwrap_or_default();
+        let times = self.partition_times(&recovery.outcome, &loss_map);
         let startup_time = self.options_with_startup_time().at;
         let forecast =
             (startup_time.and_then(|time_ms| self.retention(time_ms))).unwrap_or_default();
@@ -113,6 +113,7 @@ impl Analysis {
             inputs: checksums,
             first_hour: retention_hazards,
             damage: damaged_ranges,
+            times: times.unwrap_or_default(),
             lost_topics: is_assessed.then(|| assessment.lost_topics.clone()),
             losses: is_assessed.then(|| assessment.losses.clone()),
             outcome,

@@ -75,6 +75,8 @@ impl Analysis {
     /// are intact again has been replaced.
     pub(crate) fn complete_map(&self, map: &mut LossMap) -> Result<(), ReadError> {
         map.damage = self.damaged_ranges(map)?;
+        let saved = Evidence::from_capsule_if_options_match(self.store(), &self.options);
+        map.times = saved.map(|saved| saved.times.clone()).unwrap_or_default();
         let is_examined = self.unedited.is_some() && map.damage.len() < MAX_DAMAGED_RANGES;
         let destroyed = map.log.classes.get(&LossClass::Destroyed);
         let destroyed = destroyed.filter(|lost| is_examined && !lost.is_merged);

@@ -16,6 +16,7 @@
 //! | `node` | Answers for the store as one node of a cluster. |
 //! | `nodes_in_input` | Compares the stores and the summary files of one input. |
 //! | `open` | Opens a store on disk. |
+//! | `partition_times` | Samples the times of partitions for a capsule. |
 //! | `quick` | Answers without the old files of a large log, before all of it is read. |
 //! | `what_if` | Compares a scenario with the startup. |
 //! | `repaired` | Analyses the store that a plan produces. |
@@ -35,6 +36,7 @@ mod node;
 pub(crate) mod nodes_in_input;
 #[cfg(not(target_arch = "wasm32"))]
 mod open;
+mod partition_times;
 mod quick;
 mod repaired;
 pub(crate) mod summary_files;

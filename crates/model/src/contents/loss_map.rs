@@ -237,6 +237,16 @@ pub struct LossMap {
     /// The files that retention deletes in the first hour. Only a worker's response has them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub expiring: Vec<(StorePath, ScheduledDeletion)>,
+    /// The times that a capsule has kept in place of its records.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub times: Vec<PartitionTimes>,
+}
+
+/// Some offsets of a partition, each with the time of its record in Unix milliseconds.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PartitionTimes {
+    pub log: StorePath,
+    pub samples: Vec<(i64, i64)>,
 }
 
 impl LossMap {

@@ -11,7 +11,7 @@ use crate::contents::consumer_offsets::{
 use crate::contents::log_records::{
     LogPoint, LogRecord, LogSlice, LogWindow, MessageIdentity, WindowRequest,
 };
-use crate::contents::loss_map::{DamagedRange, DiagramRowLosses, LossMap};
+use crate::contents::loss_map::{DamagedRange, DiagramRowLosses, LossMap, PartitionTimes};
 use crate::contents::loss_table::LostTopic;
 use crate::contents::repaired::RepairedStartup;
 use crate::contents::rows::Explanation;
@@ -60,6 +60,7 @@ impl Evidence {
             lost_topics,
             losses,
             damage,
+            times,
             plans,
             checked,
             positions,
@@ -71,6 +72,7 @@ impl Evidence {
         lost_topics.apply(aliases);
         losses.apply(aliases);
         damage.apply(aliases);
+        times.apply(aliases);
         plans.apply(aliases);
         checked.apply(aliases);
         positions.apply(aliases);
@@ -162,7 +164,8 @@ redactions! {
     LogSlice { log: topic; from, to }
     LogRecord { place, message; from, to, batch, time_ms, is_intact, loss }
     MessageIdentity { topic: topic, key: remove; slot, is_indexed }
-    LossMap { rows: topic_keys, log, damage, filled: keep, expiring: remove; last_time }
+    PartitionTimes { log, samples: keep }
+    LossMap { rows: topic_keys, log, damage, times, filled: keep, expiring: remove; last_time }
     DiagramRowLosses { file, classes: keep, user_by_queue: keep; user }
     DamagedRange { log: path_unless_empty; from, to, bytes, kind, destroyed, is_lower_bound }
 

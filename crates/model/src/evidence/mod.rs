@@ -17,7 +17,7 @@ pub mod redact;
 
 use crate::broker::RecoveryOptions;
 use crate::contents::consumer_offsets::ConsumerOffsets;
-use crate::contents::loss_map::DamagedRange;
+use crate::contents::loss_map::{DamagedRange, PartitionTimes};
 use crate::contents::loss_table::LostTopic;
 use crate::result::check_report::CheckReport;
 use crate::result::losses::Loss;
@@ -55,6 +55,9 @@ pub struct Evidence {
     /// The damage in each log. It is empty in analyses that were saved by older versions.
     #[serde(default)]
     pub damage: Vec<DamagedRange>,
+    /// The times for the axis of the most affected partitions, which is drawn without their records.
+    #[serde(default)]
+    pub times: Vec<PartitionTimes>,
 }
 
 impl Evidence {

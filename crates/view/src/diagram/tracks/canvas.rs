@@ -275,10 +275,18 @@ impl<'c> Canvas<'c> {
     /// read.
     fn sampled_times(&self) -> Vec<(i64, i64)> {
         let (outcome, scale) = (self.input.outcome, &self.tracks.scale);
-        if !(self.is_summary || self.options.lacks_files) || outcome.broker.has_partitions() {
+        if !(self.is_summary || self.options.lacks_files) {
             return Vec::new();
         }
-        let all = (outcome.map.clock.iter()).chain(&self.input.data.losses.last_time);
+        let losses = &self.input.data.losses;
+        let all: Vec<_> = if outcome.broker.has_partitions() {
+            let logs = losses.times.iter();
+            let shown = logs.filter(|times| times.log.as_str() == self.tracks.request.slice.log);
+            shown.flat_map(|times| &times.samples).collect()
+        } else {
+            outcome.map.clock.iter().chain(&losses.last_time).collect()
+        };
+        let all = all.into_iter();
         let mut samples =
             Vec::from_iter(all.filter(|it| it.1 > 0 && scale.contains(it.0)).copied());
         samples.sort_unstable();
