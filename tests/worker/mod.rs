@@ -1,6 +1,9 @@
 //! The page's worker and the command line must agree on every recorded store, when the page
 //! takes the startup time from its clock.
 
+#[cfg(unix)]
+mod clusters;
+mod host;
 mod saved_lists;
 
 use crate::support::incidents::{incident, json};

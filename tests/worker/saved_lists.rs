@@ -1,16 +1,13 @@
 //! A saved list has the rows that were shown, and what a row shows finds that row again. The stores
 //! and the filters are drawn from seeds.
 
+use super::host::Worker;
 use crate::support::incidents::incident;
 use crate::support::scratch::{Scratch, json_lines, list};
 use fastrand::Rng;
 use rayon::prelude::*;
 use serde_json::{Value, json};
-use std::cell::RefCell;
 use std::collections::BTreeSet;
-use std::rc::Rc;
-use storescope_bytes::store::Store;
-use storescope_engine::worker::{RequestHandler, WorkerHost};
 use storescope_language::numbers;
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::contents::rows::{MessageRow, RowContent, TextPrefix};
@@ -19,7 +16,7 @@ use storescope_view::browse::filter_terms::format_term;
 use storescope_view::browse::loss_filter;
 use storescope_view::browse::message_export::ExportRequest;
 use storescope_view::browse::message_filter::{self, FilterFields};
-use storescope_view::protocol::{Answer, Question, Request, Response};
+use storescope_view::protocol::{Answer, Question};
 use storescope_view::report::loss_export::ExportFormat;
 
 const STORES: [&str; 6] = [
@@ -32,57 +29,19 @@ const STORES: [&str; 6] = [
 ];
 const FILTERS_FOR_EACH_LIST: usize = 4;
 
-struct Host {
-    files: Store,
-    answered: RefCell<Option<(Answer, Vec<u8>)>>,
-}
-
-impl WorkerHost for Host {
-    type File = Vec<u8>;
-
-    fn input_files(&self) -> Result<Store, String> {
-        Ok(self.files.clone())
-    }
-
-    fn prefetch_input_files(&self) {}
-
-    fn send_response(&self, response: &Response, file: Option<Vec<u8>>) {
-        if let Response::Answered { answer, .. } = response {
-            self.answered
-                .replace(Some((answer.clone(), file.unwrap_or_default())));
-        }
-    }
-
-    fn now_ms(&self) -> i64 {
-        0
-    }
-
-    fn used_memory_bytes(&self) -> f64 {
-        0.0
-    }
-}
-
 /// The lists of one store, as the page asks for them.
 struct Lists {
-    host: Rc<Host>,
-    worker: RequestHandler<Host>,
+    worker: Worker,
     fields: FilterFields,
     is_after_repair: bool,
 }
 
 impl Lists {
     fn of(store: &Scratch) -> Self {
-        let host = Rc::new(Host {
-            files: list(&store.store),
-            answered: RefCell::default(),
-        });
-        let mut worker = RequestHandler::new(host.clone());
-        let asked = RecoveryOptions::default();
-        worker.answer(Request::Recover { asked }, "").unwrap();
+        let worker = Worker::new(list(&store.store)).recover(RecoveryOptions::default());
         let analysis = store.open();
         let outcome = &analysis.startup(&mut |_| {}).unwrap().outcome;
         Self {
-            host,
             worker,
             fields: message_filter::fields_for_broker(outcome),
             is_after_repair: false,
@@ -93,10 +52,7 @@ impl Lists {
         if self.is_after_repair {
             question = Question::AfterRepair(Box::new(question));
         }
-        self.worker
-            .answer(Request::Ask { id: 1, question }, "")
-            .unwrap();
-        self.host.answered.take().unwrap()
+        self.worker.ask(question)
     }
 
     fn save(&mut self, question: Question) -> Vec<Value> {

@@ -1,12 +1,11 @@
 //! Names the files that the input lacks, and that could change the answer.
 
-use super::browse::inventory::{Inventory, KindState};
-use super::summary::{Diagnosed, Summary};
+use super::summary::{Diagnosed, lacks_config, lacks_rest_of_store};
 use storescope_advice::Assumption;
 use storescope_advice::is_cause;
-use storescope_language::{Language, keys};
+use storescope_language::keys;
 use storescope_model::effect::Cure;
-use storescope_model::ids::{file_roles, node_roles};
+use storescope_model::ids::node_roles;
 use storescope_model::result::problem::{Origin, Problem, Remedy};
 
 /// Something that the user can add to the input.
@@ -32,40 +31,23 @@ impl WantedInput {
 }
 
 impl Diagnosed<'_> {
-    /// Replaces a headline that absent files make empty or too bold. The advice stays as it is.
-    pub fn with_known_first(self, summary: Summary, language: Language) -> Summary {
-        let wanted = self.wanted_inputs();
-        if !wanted.contains(&WantedInput::Config) {
-            return summary;
-        }
-        let lacks_more = wanted.contains(&WantedInput::RestOfStore);
-        self.with_headline_of_part(summary, lacks_more, language)
-    }
-
     /// Returns what could change the answer.
     pub fn wanted_inputs(self) -> Vec<WantedInput> {
         let Self {
             diagnosis, outcome, ..
         } = self;
         let basis = diagnosis.basis();
-        let kinds = Inventory::of(outcome).kinds;
-        let lacks = |role| {
-            kinds
-                .iter()
-                .any(|kind| kind.id == role && kind.state != KindState::Provided)
-        };
-        let lacks_config = !outcome.broker.has_partitions() && lacks(file_roles::CONFIG);
-        // The absence of `config/` alone can make the files decisive.
-        let lacks_more =
-            basis.files.is_decisive && (!lacks_config || lacks(file_roles::CONSUME_QUEUE));
         let needs_role = basis.role.is_decisive && basis.role.id == node_roles::UNKNOWN;
         let needs_settings = needs_role || diagnosis.problems().iter().any(depends_on_settings);
         let mut questions = diagnosis.questions().iter();
         let needs_node = basis.role.is_decisive
             || questions.any(|it| it.assumption == Assumption::OtherNodesRun);
         [
-            (WantedInput::RestOfStore, lacks_more),
-            (WantedInput::Config, lacks_config),
+            (
+                WantedInput::RestOfStore,
+                lacks_rest_of_store(outcome, basis),
+            ),
+            (WantedInput::Config, lacks_config(outcome)),
             (
                 WantedInput::Settings,
                 needs_settings && !basis.settings.is_settled(),

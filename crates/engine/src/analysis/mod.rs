@@ -224,10 +224,10 @@ impl Analysis {
         self.sharing_plans(self.options_with_startup_time().at)
     }
 
-    /// Adds a finding to those from opening the store. Call it before any question.
-    pub(crate) fn with_finding(mut self, finding: Option<Finding>) -> Self {
-        if let Some(finding) = finding {
-            Rc::make_mut(&mut self.opened).findings.push(finding);
+    /// Adds findings to those from opening the store. Call it before any question.
+    pub(crate) fn with_findings(mut self, findings: Vec<Finding>) -> Self {
+        if !findings.is_empty() {
+            Rc::make_mut(&mut self.opened).findings.extend(findings);
         }
         self
     }

@@ -7,7 +7,7 @@ use storescope_model::broker::RecoveryOptions;
 
 use crate::cluster::peer::{InProcess, Peer, Result, Saved, as_peers};
 use crate::cluster::quick::{compare_quickly, read_all};
-use crate::input::{SUPPORTED, files_named_as_summaries};
+use crate::input::{NamedFile, SUPPORTED, files_named_as_summaries};
 use std::collections::BTreeSet;
 use storescope_bytes::store::Store;
 use storescope_model::contents::replicas::ReplicaComparison;
@@ -77,13 +77,15 @@ pub(crate) fn compare_nodes_quickly_in(
     })
 }
 
-fn with_nodes_in<T>(
+/// The stores of several nodes, and the unread summary files of others.
+type StoresAndSummaryFiles = (Vec<(String, Analysis)>, Vec<NamedFile>);
+
+/// Returns the nodes among `files`. A comparison has them in the same order, the stores first.
+pub(crate) fn stores_and_summary_files(
     files: Store,
     options: &RecoveryOptions,
-    is_quick: bool,
     progress: &mut dyn FnMut(Progress),
-    compare: &dyn Fn(&mut [&mut dyn Peer]) -> Result<T>,
-) -> Result<T> {
+) -> Result<StoresAndSummaryFiles> {
     let (expanded, mut analyses) = open_nodes(files.clone(), options, progress);
     let mut summaries = files_named_as_summaries(&expanded);
     if analyses.is_empty() {
@@ -98,6 +100,17 @@ fn with_nodes_in<T>(
             analyses.push((analysis.store().name().to_owned(), analysis));
         }
     }
+    Ok((analyses, summaries))
+}
+
+fn with_nodes_in<T>(
+    files: Store,
+    options: &RecoveryOptions,
+    is_quick: bool,
+    progress: &mut dyn FnMut(Progress),
+    compare: &dyn Fn(&mut [&mut dyn Peer]) -> Result<T>,
+) -> Result<T> {
+    let (analyses, summaries) = stores_and_summary_files(files, options, progress)?;
     let mut saved = summaries
         .iter()
         .map(read_summary)

@@ -3,7 +3,7 @@
 use super::error::WorkerError;
 use super::session::StoreSession;
 use crate::analysis::export::{ExportedLine, ExportedSet, export_each_once};
-use crate::operations;
+use crate::{Analysis, operations};
 use std::io::Write;
 use storescope_model::Progress;
 use storescope_model::broker::salvage::ExportSummary;
@@ -20,37 +20,17 @@ impl StoreSession {
         file: &mut impl Write,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<ExportSummary, WorkerError> {
-        let mut seen = ExportedSet::default();
-        for export in earlier {
-            let remember = &mut |line: &str| {
-                if let Some(message) = ExportedLine::parse(line) {
-                    seen.insert(&message);
-                }
+        write_export(export, earlier, file, |export, seen, write| {
+            let session = if export.is_after_repair {
+                self.repaired(progress)?
+            } else {
+                &mut *self
             };
-            self.run_export(export, ExportedSet::default(), remember, progress)?;
-        }
-        write_lines(file, |write| self.run_export(export, seen, write, progress))
-    }
-
-    fn run_export(
-        &mut self,
-        export: &MessageExport,
-        seen: ExportedSet,
-        write: &mut dyn FnMut(&str),
-        progress: &mut dyn FnMut(Progress),
-    ) -> Result<ExportSummary, WorkerError> {
-        let session = if export.is_after_repair {
-            self.repaired(progress)?
-        } else {
-            self
-        };
-        Ok(export_each_once(
-            &session.analysis,
-            &export.selections,
-            seen,
-            write,
-            progress,
-        )?)
+            let (analysis, selections) = (&session.analysis, &export.selections);
+            Ok(export_each_once(
+                analysis, selections, seen, write, progress,
+            )?)
+        })
     }
 
     /// Writes every row of the list of messages that has `filter`.
@@ -67,6 +47,45 @@ impl StoreSession {
             Ok(salvager.export_rows(contents, started, filter, write, progress)?)
         })
     }
+}
+
+/// Like [`StoreSession::export_messages`], where each export has the index of one of the `stores`.
+pub(super) fn export_messages_of_nodes(
+    stores: &[(String, Analysis)],
+    export: &(usize, MessageExport),
+    earlier: &[(usize, MessageExport)],
+    file: &mut impl Write,
+    progress: &mut dyn FnMut(Progress),
+) -> Result<ExportSummary, WorkerError> {
+    write_export(export, earlier, file, |(node, export), seen, write| {
+        let (_, analysis) = stores.get(*node).ok_or(WorkerError::NothingOpen)?;
+        Ok(export_each_once(
+            analysis,
+            &export.selections,
+            seen,
+            write,
+            progress,
+        )?)
+    })
+}
+
+/// Lets `run` make the `earlier` exports to learn their messages, and then `export` without those.
+fn write_export<E>(
+    export: &E,
+    earlier: &[E],
+    file: &mut impl Write,
+    mut run: impl FnMut(&E, ExportedSet, &mut dyn FnMut(&str)) -> Result<ExportSummary, WorkerError>,
+) -> Result<ExportSummary, WorkerError> {
+    let mut seen = ExportedSet::default();
+    for export in earlier {
+        let remember = &mut |line: &str| {
+            if let Some(message) = ExportedLine::parse(line) {
+                seen.insert(&message);
+            }
+        };
+        run(export, ExportedSet::default(), remember)?;
+    }
+    write_lines(file, |write| run(export, seen, write))
 }
 
 /// Writes each line that `export` produces. Fails if one of them could not be written.

@@ -21,7 +21,9 @@ mod messages;
 mod session;
 mod verify;
 
-use crate::analysis::nodes_in_input::{compare_nodes_in, compare_nodes_quickly_in};
+use crate::analysis::nodes_in_input::{
+    compare_nodes_in, compare_nodes_quickly_in, stores_and_summary_files,
+};
 use crate::analysis::summary_files::summary_files;
 use crate::input::OpenedStore;
 use crate::simulation::simulate_figure;
@@ -34,6 +36,7 @@ use crate::{Analysis, input, operations};
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};
 use storescope_bytes::decode::num::u64_of;
 use storescope_bytes::store::Store;
+use storescope_language::Language;
 use storescope_model::contents::consumer_offsets::ConsumerOffsets;
 use storescope_model::contents::loss_map::LossMap;
 use storescope_model::edit;
@@ -41,6 +44,7 @@ use storescope_model::facts;
 use storescope_model::result::losses::LossCount;
 use storescope_model::{Finding, Outcome, Progress, Severity, ids};
 use storescope_view::capsule;
+use storescope_view::compare::nodes::explain_why_not_comparable;
 use storescope_view::course::essay::Section;
 use storescope_view::course::figure::Figure;
 use storescope_view::course::scene::Scene;
@@ -151,6 +155,9 @@ impl<H: WorkerHost> RequestHandler<H> {
             Request::Recover { asked } => self.open_and_recover(asked, None)?,
             Request::RecoverNow { asked } => {
                 self.open_and_recover(asked, Some(self.host.now_ms()))?
+            }
+            Request::RecoverAgain { asked, now_ms } => {
+                self.open_and_recover(asked, Some(now_ms))?
             }
             Request::Glance { asked: options } => self.send_listing_preview(&options)?,
             Request::OutcomePart => self.receive_outcome_chunk(text)?,
@@ -290,6 +297,26 @@ impl<H: WorkerHost> RequestHandler<H> {
                 let answer = compare_nodes_quickly_in(files, &options, &gone, &mut report_progress);
                 Answer::QuickReplicas(answer.map(|(nodes, is_quick)| (Box::new(nodes), is_quick)))
             }
+            Question::NodeMessages {
+                options,
+                export,
+                earlier,
+            } => {
+                let (files, options) = (self.input_files()?, self.options_of_nodes(*options));
+                let progress = &mut report_progress;
+                Answer::Messages(session::write_download(&mut download, |file| {
+                    let nodes = stores_and_summary_files(files, &options, progress);
+                    let (stores, _) = nodes.map_err(|why| {
+                        WorkerError::Input(
+                            explain_why_not_comparable(&why, Language::English).to_string(),
+                        )
+                    })?;
+                    let summary = messages::export_messages_of_nodes(
+                        &stores, &export, &earlier, file, progress,
+                    )?;
+                    Ok((session::PENDING_URL, summary))
+                }))
+            }
             Question::ClusterReport { cluster, options } => {
                 Answer::Report(cluster_report(*cluster, &options))
             }
@@ -300,12 +327,12 @@ impl<H: WorkerHost> RequestHandler<H> {
             } => {
                 let file = download.insert(H::File::default());
                 let written = capsule::cluster::write(*cluster, with_names, page.as_deref(), file);
-                Answer::Capsule(written.map(|()| (session::PENDING_URL, None)))
+                Answer::Capsule(written.map(|names| (session::PENDING_URL, names)))
             }
             Question::ClusterLink(cluster) => {
                 let (with_names, mut zip) = (false, Vec::new());
                 let written = capsule::cluster::write(*cluster, with_names, None, &mut zip);
-                Answer::Link(written.map(|()| BASE64_URL_SAFE_NO_PAD.encode(zip)))
+                Answer::Link(written.map(|_| BASE64_URL_SAFE_NO_PAD.encode(zip)))
             }
             Question::Figure { section, state } => Answer::Figure(figure(&section, &state)),
             Question::RepairedStartup => {
@@ -332,11 +359,17 @@ impl<H: WorkerHost> RequestHandler<H> {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Box<(Overview, LossMap)>, WorkerError> {
         let host = Rc::clone(&self.host);
-        let repaired = self.current_store()?.repaired(progress)?;
+        let session = self.current_store()?;
+        let is_past = session.is_past();
+        let repaired = session.repaired(progress)?;
         let (outcome, losses) = (repaired.outcome()?, repaired.loss_table()?);
         let send = &mut |chunk| host.send_response(&Response::Part(chunk), None);
         OutcomeChunk::split(outcome, send);
-        Ok(Box::new((Overview::new(outcome), losses.map.clone())))
+        let overview = Overview {
+            is_past,
+            ..Overview::new(outcome)
+        };
+        Ok(Box::new((overview, losses.map.clone())))
     }
 
     /// Compares the consumer offsets `ours` with those of the node in this worker's input.
@@ -483,7 +516,11 @@ impl<H: WorkerHost> RequestHandler<H> {
     /// Sends a recovery result in chunks, and then tells the page that it is complete.
     fn send_outcome(&mut self, outcome: &Outcome) {
         OutcomeChunk::split(outcome, &mut |chunk| self.send(&Response::Part(chunk)));
-        let overview = Box::new(Overview::new(outcome));
+        let overview = Box::new(Overview {
+            is_past: self.session.as_ref().is_some_and(StoreSession::is_past),
+            now_ms: self.session.as_ref().and_then(|session| session.now_ms),
+            ..Overview::new(outcome)
+        });
         let memory = self.host.used_memory_bytes();
         self.report_verification();
         self.send_trailing_zero_offsets();
@@ -587,6 +624,7 @@ fn is_export(question: &Question) -> bool {
             | Question::Link { .. }
             | Question::Messages { .. }
             | Question::RowLines(_)
+            | Question::Znodes
             | Question::Script { .. }
             | Question::Archive { .. }
             | Question::LossLines { .. }
@@ -621,6 +659,7 @@ fn store_summary(
         capsule: opened.capsule.as_ref().map(|capsule| CapsuleSummary {
             is_whole: capsule.can_be_analysed_again(),
             with_names: capsule.with_names,
+            has_restored_names: capsule.has_restored_names,
             choices: capsule.choices.clone(),
             facts: capsule.facts(),
         }),

@@ -30,7 +30,7 @@ use storescope_model::result::losses::LossCount;
 use storescope_model::result::outcome::StageName;
 use storescope_model::result::plan::{ExpectedPlanResult, Plan};
 use storescope_model::what_if::{OutcomeSummary, WhatIf};
-use storescope_model::{Finding, Location, Outcome, Progress};
+use storescope_model::{Finding, Location, Outcome, Progress, ids};
 use storescope_view::browse::file_rows;
 use storescope_view::protocol::{Answer, Question};
 use storescope_view::report::script::{self, Script};
@@ -62,6 +62,8 @@ pub(crate) struct StoreSession {
     follows_clock: bool,
     /// Marks a report or a capsule, if the user has moved the startup of their store into the past.
     past_startup: Option<Finding>,
+    /// The clock's time at the recovery of the user's own store. A sample or a capsule has none.
+    pub now_ms: Option<i64>,
     /// The creation time of this result's first capsule. The later ones have the same, so that one
     /// names file fits all of them.
     capsule_time_ms: Option<i64>,
@@ -83,6 +85,7 @@ impl StoreSession {
             verification: None,
             follows_clock: false,
             past_startup: None,
+            now_ms: None,
             capsule_time_ms: None,
             outcome: None,
             after_load: None,
@@ -105,12 +108,19 @@ impl StoreSession {
         let opened = self.analysis.opened();
         let mut options = options.with_config(opened.conf.as_ref());
         let now_ms = now_ms.filter(|_| opened.capsule.is_none());
+        self.now_ms = now_ms;
         let times = options.at.zip(now_ms);
         self.past_startup = times.and_then(|(at, now)| summary::past_startup(at, now));
         let now_ms = now_ms.filter(|_| options.at.is_none());
         self.follows_clock = now_ms.is_some();
         options.at = options.at.or(now_ms);
         options
+    }
+
+    /// Returns true if the user, or the author of the capsule, has moved the startup into the past.
+    pub(super) fn is_past(&self) -> bool {
+        let mut findings = self.analysis.opened().findings.iter();
+        self.past_startup.is_some() || findings.any(|finding| finding.id == ids::PAST_STARTUP)
     }
 
     /// Returns the options of a scenario, completed by the input's settings and the startup time.
@@ -420,6 +430,11 @@ impl StoreSession {
             Question::RowLines(filter) => Answer::Messages(write_download(download, |out| {
                 Ok((PENDING_URL, self.save_rows(&filter, out, progress)?))
             })),
+            Question::Znodes => Answer::Znodes(
+                self.analysis
+                    .znode_script()
+                    .map_err(|error| error.to_string()),
+            ),
             Question::Link { choices } => Answer::Link(for_page(
                 self.export_capsule_for_link(&choices, now_ms, progress),
             )),
@@ -506,6 +521,14 @@ impl StoreSession {
         ))
     }
 
+    /// Returns the findings with which a report or a capsule is worded as the page has worded it.
+    fn marks_of_saved_result(&self) -> Vec<Finding> {
+        let is_advised = self.now_ms.is_some() && self.analysis.options().has_no_store_edits();
+        let outcome = self.outcome.as_ref().filter(|_| is_advised);
+        let config = outcome.and_then(summary::config_wanted);
+        self.past_startup.iter().cloned().chain(config).collect()
+    }
+
     fn render_report(
         &mut self,
         options: &ReportOptions,
@@ -515,7 +538,7 @@ impl StoreSession {
         self.analysis.set_scope(AssessmentScope::default());
         let shows_checksums = options.with_names && options.format != report::Format::Svg;
         let mut evidence = (self.analysis).evidence_for_output(shows_checksums, progress)?;
-        evidence.findings.extend(self.past_startup.clone());
+        evidence.findings.extend(self.marks_of_saved_result());
         if !self.analysis.opened().has_all_bytes() {
             return Ok(report::report_with_figures(evidence, options, figures));
         }
@@ -638,7 +661,7 @@ impl StoreSession {
         let mut analysis = self
             .analysis
             .starting_now()
-            .with_finding(self.past_startup.clone());
+            .with_findings(self.marks_of_saved_result());
         let mut packed = analysis.capsule(with_names, created_ms, progress)?;
         packed.add_choices(choices);
         let written = match page {
@@ -705,7 +728,7 @@ impl StoreSession {
 }
 
 /// Lets `write` fill a new download, and stores that in `file` if it succeeds.
-fn write_download<F: Default, T>(
+pub(super) fn write_download<F: Default, T>(
     file: &mut Option<F>,
     write: impl FnOnce(&mut F) -> Result<T, WorkerError>,
 ) -> Result<T, String> {

@@ -23,6 +23,22 @@ pub struct MessageExport {
 }
 
 impl ExportRequest {
+    /// Selects the lost messages.
+    pub(crate) fn lost() -> Self {
+        Self {
+            only_lost: true,
+            ..Self::default()
+        }
+    }
+
+    /// Selects the messages that match one of the `filters`, or all if there are none.
+    pub(crate) fn matching(filters: impl IntoIterator<Item = String>) -> Self {
+        Self {
+            filters: filters.into_iter().collect(),
+            ..Self::default()
+        }
+    }
+
     /// Sets the options that the filters give as `is:lost` and `after:steps`. The options apply to
     /// the entire file, so every filter must have the term.
     pub fn with_options_of_filters(mut self) -> Self {

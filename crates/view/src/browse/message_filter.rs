@@ -46,7 +46,12 @@ pub(crate) const RECORD_FIELDS: FilterFields = &[
 
 /// Returns the filter fields for the broker of an outcome.
 pub fn fields_for_broker(outcome: &Outcome) -> FilterFields {
-    if outcome.broker.has_partitions() {
+    fields_for_logs(outcome.broker.has_partitions())
+}
+
+/// Like [`fields_for_broker`], for a comparison of nodes, which has no outcome.
+pub fn fields_for_logs(has_partitions: bool) -> FilterFields {
+    if has_partitions {
         RECORD_FIELDS
     } else {
         MESSAGE_FIELDS

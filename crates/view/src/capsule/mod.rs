@@ -37,6 +37,8 @@ pub mod open;
 pub mod pack;
 mod stored;
 
+pub use crate::navigation::drops::NAMES_FILE_SUFFIX;
+
 use serde::{Deserialize, Serialize};
 use std::io::Write;
 use std::rc::Rc;
@@ -53,10 +55,6 @@ use storescope_model::{Fact, Facts};
 pub const MANIFEST_FILE: &str = "capsule.json";
 const EVIDENCE_FILE: &str = "evidence";
 const BYTES_FILE: &str = "bytes";
-
-/// The suffix of the file that maps the placeholders in a redacted capsule (a saved analysis) to
-/// the real names: `case.names.json`.
-pub const NAMES_FILE_SUFFIX: &str = ".names.json";
 
 /// The version of the file format for saved analyses. Raise it for any change that older programs
 /// cannot read.
@@ -107,6 +105,9 @@ pub struct Manifest {
     pub verdict: String,
     /// True if the real topic, group and file names are included, and false if they are redacted.
     pub with_names: bool,
+    /// True if a names file has undone the redaction of the opened capsule.
+    #[serde(skip)]
+    pub has_restored_names: bool,
     /// The name of the store's folder.
     pub name: StorePath,
     pub dirs: Vec<StorePath>,

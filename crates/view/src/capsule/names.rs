@@ -18,7 +18,7 @@ use storescope_model::{Finding, Severity, ids};
 
 /// The JSON key for the hash that ties a file of real names to its redacted analysis. The other
 /// keys are placeholders such as `topic-1`, which never start with `$`.
-pub(super) const FINGERPRINT_KEY: &str = "$capsule";
+const FINGERPRINT_KEY: &str = "$capsule";
 
 /// Returns a hash that identifies a saved analysis by its contents. The contents are redacted, so
 /// the hash reveals no name.
@@ -27,6 +27,12 @@ pub(super) fn fingerprint(made: i64, evidence: &[u8]) -> String {
         .chain_update(made.to_be_bytes())
         .chain_update(evidence)
         .finalize())
+}
+
+/// Returns the contents of the names file for the capsule with this fingerprint.
+pub(super) fn file_contents(mut table: AliasTable, fingerprint: String) -> String {
+    table.insert(FINGERPRINT_KEY.to_owned(), fingerprint);
+    serde_json::to_string_pretty(&table).unwrap_or_default()
 }
 
 /// Returns true for `case.names.json`, and also for `case.names (1).json`, which is how browsers
@@ -48,6 +54,22 @@ pub(super) fn find_alias_table(
     let fits_without_fingerprint = |table: &AliasTable| {
         manifest.evidence_version == 1 && matches_capsule_aliases(table, manifest, evidence)
     };
+    find_table_where(input_files, capsule_fingerprint, &fits_without_fingerprint)
+}
+
+/// Like [`find_alias_table`], for a capsule whose names file always has a fingerprint.
+pub(super) fn find_table_by_fingerprint(
+    input_files: &Store,
+    capsule_fingerprint: &str,
+) -> Result<AliasTable, Vec<Finding>> {
+    find_table_where(input_files, capsule_fingerprint, &|_| false)
+}
+
+fn find_table_where(
+    input_files: &Store,
+    capsule_fingerprint: &str,
+    fits_without_fingerprint: &dyn Fn(&AliasTable) -> bool,
+) -> Result<AliasTable, Vec<Finding>> {
     let mut warnings = Vec::new();
     let mut matches_by_aliases = Vec::new();
     for (path, file) in input_files.files().filter(|(path, _)| is_names_file(path)) {

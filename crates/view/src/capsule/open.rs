@@ -94,6 +94,7 @@ fn restore_real_names(
             let mut aliases = Aliases::for_restoring_real_names(&table);
             evidence.rename(&mut aliases);
             manifest.apply_aliases(&mut aliases);
+            manifest.has_restored_names = true;
             manifest.choices = choices::with_real_names(&manifest.choices, &table);
         }
         Err(warnings) => evidence.findings.extend(warnings),

@@ -125,6 +125,7 @@ impl Contents {
             broker: format!("{} {}", broker.family, broker.release),
             verdict: crate::text::verdict_sentence(&evidence.outcome),
             with_names: self.with_names,
+            has_restored_names: false,
             name: self.name,
             dirs: self.dirs,
             files: self.files,
@@ -200,12 +201,8 @@ impl PackedCapsule {
     /// hash that identifies this saved analysis.
     pub fn table_as_json(&self) -> String {
         let evidence = stored::encode(&self.evidence).unwrap_or_default();
-        let mut table = self.table.clone();
-        table.insert(
-            names::FINGERPRINT_KEY.to_owned(),
-            names::fingerprint(self.manifest.made, &evidence),
-        );
-        serde_json::to_string_pretty(&table).unwrap_or_default()
+        let fingerprint = names::fingerprint(self.manifest.made, &evidence);
+        names::file_contents(self.table.clone(), fingerprint)
     }
 
     /// Writes the manifest, the analysis results and the included store bytes as a .zip file.

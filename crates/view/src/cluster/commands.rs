@@ -1,19 +1,36 @@
 //! Builds the commands in the steps for a cluster.
 
 use super::words::{ClusterWords, NODE_PLACEHOLDER, split_host};
-use crate::summary::{Invocation, ShellCommand};
+use crate::browse::message_export::ExportRequest;
+use crate::summary::{CommandEffect, Invocation, ShellCommand};
 use storescope_language::escape::shell_word;
 
 const CLUSTER_OPTIONS: [&str; 4] = ["--rsh", "--remote-program", "--timeout", "--gone"];
 
 impl ClusterWords<'_> {
-    /// Returns a command for the host of one node, which takes neither a host name nor `--rsh`.
-    pub(super) fn command_on_node(
+    /// Returns the storescope command `name` for the host of one node.
+    pub(super) fn command_on_node(&self, node: usize, name: &'static str) -> ShellCommand {
+        self.invocation_on_node(node).command(name, &[])
+    }
+
+    /// Returns the command that exports messages from one node into `file`.
+    pub(super) fn export_on_node(
         &self,
         node: usize,
-        name: &'static str,
-        arguments: &[String],
+        request: ExportRequest,
+        file: &str,
     ) -> ShellCommand {
+        let own = self.invocation_on_node(node);
+        let mut command = own.export_command(request, file);
+        command.leave_out(&own.earlier_exports);
+        if let Some(CommandEffect::Export(export)) = &mut command.effect {
+            export.node = Some(node);
+        }
+        command
+    }
+
+    /// A command on the host of one node takes neither a host name nor `--rsh`.
+    fn invocation_on_node(&self, node: usize) -> Invocation {
         let mut own = self.invocation.clone();
         own.paths = vec![match self.invocation.paths.get(node) {
             Some(address) if address != NODE_PLACEHOLDER => split_host(address)
@@ -29,12 +46,7 @@ impl ClusterWords<'_> {
             own.existing_outputs.clear();
             own.earlier_exports.clear();
         }
-        let arguments: Vec<_> = arguments.iter().map(String::as_str).collect();
-        let mut command = own.command(name, &arguments);
-        if command.exported_file().is_some() {
-            command.leave_out(&own.earlier_exports);
-        }
-        command
+        own
     }
 }
 
@@ -59,10 +71,7 @@ pub(super) fn unclean_election(partitions: &[String]) -> ShellCommand {
         "--path-to-json-file elect.json",
     ];
     words.extend(rest.map(str::to_owned));
-    ShellCommand {
-        subcommand: None,
-        words,
-    }
+    ShellCommand::of_tool(words)
 }
 
 /// Like [`unclean_election`], for every partition that has no leader.
@@ -73,10 +82,7 @@ pub(super) fn unclean_election_of_all() -> ShellCommand {
         "--election-type unclean",
         "--all-topic-partitions",
     ];
-    ShellCommand {
-        subcommand: None,
-        words: words.map(str::to_owned).into(),
-    }
+    ShellCommand::of_tool(words.map(str::to_owned).into())
 }
 
 /// Returns the command that lets `topic` accept `acks=all` writes with this many `replicas`.
@@ -89,8 +95,5 @@ pub(super) fn lower_min_in_sync(topic: &str, replicas: usize) -> ShellCommand {
         &format!("--entity-name {}", shell_word(topic)),
         &format!("--add-config min.insync.replicas={replicas}"),
     ];
-    ShellCommand {
-        subcommand: None,
-        words: words.map(str::to_owned).into(),
-    }
+    ShellCommand::of_tool(words.map(str::to_owned).into())
 }

@@ -2,10 +2,10 @@
 
 use super::steps::limits_result;
 use super::words::{ClusterWords, NODE_PLACEHOLDER, texts_of};
+use crate::browse::message_export::ExportRequest;
 use crate::summary::{DescribedStep, OpenQuestion, OtherAnswer, ShellCommand, step};
 use std::collections::BTreeMap;
 use storescope_advice::replicas::{ClusterCause, ClusterProblem};
-use storescope_language::escape::shell_word;
 use storescope_language::{Sentence, keys};
 use storescope_model::contents::replicas::{ComparedLog, IdentityKind, QuorumObstacle, Refusal};
 use storescope_model::facts;
@@ -105,11 +105,11 @@ impl ClusterWords<'_> {
             filters.entry(log.leader).or_default().push(all);
         }
         let commands = filters.into_iter().map(|(node, filters)| {
-            let filters = filters.iter();
-            let options = filters.map(|filter| format!("--filter {}", shell_word(filter)));
-            let output = format!("-o records-{}.jsonl", node.saturating_add(1));
-            let arguments: Vec<_> = options.chain([output]).collect();
-            (node, self.command_on_node(node, "export", &arguments))
+            let file = format!("records-{}.jsonl", node.saturating_add(1));
+            (
+                node,
+                self.export_on_node(node, ExportRequest::matching(filters), &file),
+            )
         });
         commands.collect()
     }
@@ -154,11 +154,9 @@ impl ClusterWords<'_> {
         // Several nodes can have the same fork.
         let mut earlier_files = Vec::new();
         let exports = losers.filter_map(|(node, copy)| {
-            let arguments = [
-                format!("--filter at:{from}..{}", copy.end?.saturating_sub(1)),
-                format!("-o fork-{}.jsonl", node.saturating_add(1)),
-            ];
-            let mut command = self.command_on_node(node, "export", &arguments);
+            let filter = format!("at:{from}..{}", copy.end?.saturating_sub(1));
+            let file = format!("fork-{}.jsonl", node.saturating_add(1));
+            let mut command = self.export_on_node(node, ExportRequest::matching([filter]), &file);
             let facts = facts! { node = Fact::path(self.name(node)), offset = from };
             let mut text = self.sentence(keys::CLUSTER_STEP_EXPORT_FORK, facts);
             if !earlier_files.is_empty() {

@@ -4,6 +4,7 @@ use super::words::invocation_for_copies;
 use crate::summary::{Invocation, past_startup_finding};
 use serde::{Deserialize, Serialize};
 use storescope_language::{Language, Sentence};
+use storescope_model::Finding;
 use storescope_model::contents::replicas::ReplicaComparison;
 
 /// The user's choices for the startup of all nodes.
@@ -39,8 +40,11 @@ impl ClusterStartup {
 }
 
 /// A comparison of nodes, with the choices that it was made under.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct SharedCluster {
     pub startup: ClusterStartup,
     pub comparison: ReplicaComparison,
+    /// Why the names files beside an opened capsule were not used.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<Finding>,
 }

@@ -2,6 +2,7 @@
 
 use super::commands::unclean_election_of_all;
 use super::words::{ClusterWords, repair_command};
+use crate::browse::message_export::ExportRequest;
 use crate::summary::{
     DescribedStep, OpenQuestion, OtherAnswer, OtherPremise, ShellCommand, step, steps_for_findings,
 };
@@ -233,7 +234,7 @@ impl ClusterWords<'_> {
 
     fn step_on_node(&self, node: usize, problems: Vec<usize>) -> DescribedStep {
         let facts = facts! { node = Fact::path(self.name(node)) };
-        let command = self.command_on_node(node, "recover", &[]);
+        let command = self.command_on_node(node, "recover");
         step(
             self.sentence(keys::CLUSTER_STEP_OWN, facts),
             problems,
@@ -269,8 +270,7 @@ impl ClusterWords<'_> {
         let (node, count) = counts.rev().max_by_key(|(_, count)| *count)?;
         (count > 0).then(|| {
             let facts = facts! { n = count, node = Fact::path(self.name(node)) };
-            let arguments = ["--lost", "-o lost.jsonl"].map(str::to_owned);
-            let command = self.command_on_node(node, "export", &arguments);
+            let command = self.export_on_node(node, ExportRequest::lost(), "lost.jsonl");
             DescribedStep {
                 commands: vec![command],
                 ..self.plain_step(keys::CLUSTER_STEP_EXPORT_INTACT, facts)
@@ -333,10 +333,7 @@ impl ClusterWords<'_> {
         }
         let mut steps = steps_for_findings(&findings, self.language);
         for stored in reports.filter_map(|report| report.after_startup.as_ref()) {
-            let commands = stored.commands.iter().map(|words| ShellCommand {
-                subcommand: None,
-                words: words.clone(),
-            });
+            let commands = stored.commands.iter().cloned().map(ShellCommand::of_tool);
             let sentence = Sentence::plain(self.translated(&stored.sentence));
             let own = step(sentence, Vec::new(), commands);
             if !steps.contains(&own) {

@@ -8,6 +8,9 @@ use std::collections::HashSet;
 use storescope_model::contents::replicas::SUMMARY_ENDING;
 use storescope_model::server_log::PASTED_FILE;
 
+/// The suffix of the file that maps the aliases in a redacted capsule to the real names:
+/// `case.names.json`.
+pub const NAMES_FILE_SUFFIX: &str = ".names.json";
 /// The folders of a store that users drop one at a time.
 const PART_FOLDERS: [&str; 5] = [
     "commitlog",
@@ -18,7 +21,7 @@ const PART_FOLDERS: [&str; 5] = [
 ];
 const ARCHIVE_ENDINGS: [&str; 6] = [".zip", ".tar", ".gz", ".tgz", ".xz", ".zst"];
 /// The files that are given beside a store or a capsule.
-const COMPANION_ENDINGS: [&str; 4] = [".conf", ".properties", ".names.json", SUMMARY_ENDING];
+const COMPANION_ENDINGS: [&str; 4] = [".conf", ".properties", NAMES_FILE_SUFFIX, SUMMARY_ENDING];
 /// The files of which a store has one, so that a second one among other files belongs to another
 /// store. Dropped alone, it is a corrected copy.
 const UNIQUE_FILES: [&str; 3] = [

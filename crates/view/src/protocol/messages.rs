@@ -37,6 +37,8 @@ pub enum Request {
     /// Like [`Self::Recover`], for a broker that is about to start: the startup time defaults to
     /// the worker's clock. The outcome's options name that time.
     RecoverNow { asked: RecoveryOptions },
+    /// Repeats a [`Self::RecoverNow`] in a new worker, with the clock of the terminated one.
+    RecoverAgain { asked: RecoveryOptions, now_ms: i64 },
     /// Requests a preview while the browser is still listing files. The reply is
     /// [`Response::Foreseen`], unless the file names are not enough for a preview.
     Glance { asked: RecoveryOptions },
@@ -197,6 +199,8 @@ pub struct CapsuleSummary {
     pub is_whole: bool,
     /// True if the saved analysis is not redacted. A redacted one contains no bytes of the store.
     pub with_names: bool,
+    /// True if a names file has undone the redaction.
+    pub has_restored_names: bool,
     /// See [`crate::capsule::choices`].
     pub choices: String,
 }

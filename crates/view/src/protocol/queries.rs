@@ -144,6 +144,15 @@ pub enum Question {
         export: MessageExport,
         earlier: Vec<MessageExport>,
     },
+    /// Like [`Self::Messages`], for the stores of a [`Self::Cluster`]. Each export has the index of
+    /// its node.
+    NodeMessages {
+        options: Box<RecoveryOptions>,
+        export: (usize, MessageExport),
+        earlier: Vec<(usize, MessageExport)>,
+    },
+    /// Writes the script that puts the topics back into an empty ZooKeeper.
+    Znodes,
     /// Saves every row that [`Self::Find`] finds, in the same format. The answer is
     /// [`Answer::Messages`].
     RowLines(Box<Filter>),
@@ -262,6 +271,7 @@ impl Question {
             | Self::ClusterReport { .. }
             | Self::ClusterCapsule { .. }
             | Self::ClusterLink(_)
+            | Self::NodeMessages { .. }
             | Self::Figure { .. }
             | Self::WhatIf(_)
             | Self::Courses
@@ -291,6 +301,7 @@ impl Question {
             | Self::Capsule { .. }
             | Self::Messages { .. }
             | Self::RowLines(_)
+            | Self::Znodes
             | Self::Link { .. } => StoreSnapshotPoint::AfterReput,
             // These questions repeat the startup or its loss analysis. Only the worker that ran the
             // recovery has the necessary state.
@@ -361,6 +372,7 @@ pub enum Answer {
     Link(Result<String, String>),
     /// The download URL of the exported file, and the counts of the messages in it.
     Messages(Result<(String, ExportSummary), String>),
+    Znodes(Result<String, String>),
     Replicas(Result<Box<ReplicaComparison>, Explanation>),
     Find(Result<SearchProgress, ReadError>),
     Rows(Result<Vec<MessageRow>, ReadError>),

@@ -20,7 +20,7 @@ use storescope_language::escape::escape_control_keeping_lines;
 use storescope_language::{Language, Sentence, keys, numbers};
 use storescope_model::contents::node_report::{NodeStep, Translations};
 use storescope_model::contents::replicas::ReplicaComparison;
-use storescope_model::evidence::aliases::Aliases;
+use storescope_model::evidence::aliases::{AliasTable, Aliases};
 use storescope_model::facts;
 
 /// Renders the report of all nodes of a comparison.
@@ -63,8 +63,9 @@ pub fn cluster_report(mut cluster: SharedCluster, options: &ReportOptions) -> St
 }
 
 /// Replaces the names of hosts and topics. A node has already put its own problems into words, with
-/// and without its names.
-pub(crate) fn redact_comparison(comparison: &mut ReplicaComparison) {
+/// and without its names. Returns the real name for each alias.
+pub(crate) fn redact_comparison(comparison: &mut ReplicaComparison) -> AliasTable {
+    let mut table = AliasTable::new();
     let problems = comparison
         .nodes
         .iter()
@@ -72,7 +73,8 @@ pub(crate) fn redact_comparison(comparison: &mut ReplicaComparison) {
     let mut sentences: Vec<_> = problems.map(|problem| problem.sentence.clone()).collect();
     sentences.sort();
     for (number, node) in (1..).zip(&mut comparison.nodes) {
-        node.name = format!("node-{number}");
+        let alias = format!("node-{number}");
+        table.insert(alias.clone(), std::mem::replace(&mut node.name, alias));
         for problem in &mut node.report.problems {
             problem.rank = sentences.partition_point(|other| *other < problem.sentence);
             problem.sentence = translations(keys::CLUSTER_REPORT_OWN);
@@ -92,12 +94,28 @@ pub(crate) fn redact_comparison(comparison: &mut ReplicaComparison) {
             });
         }
     }
+    let mut aliases = Aliases::default();
+    rename_logs(comparison, &mut aliases);
+    table.extend(aliases.table());
+    table
+}
+
+/// Puts back the names of the nodes and the logs. The nodes' own problems stay in general terms.
+pub(crate) fn restore_comparison(comparison: &mut ReplicaComparison, table: &AliasTable) {
+    for node in &mut comparison.nodes {
+        if let Some(name) = table.get(&node.name) {
+            node.name.clone_from(name);
+        }
+    }
+    rename_logs(comparison, &mut Aliases::for_restoring_real_names(table));
+}
+
+fn rename_logs(comparison: &mut ReplicaComparison, aliases: &mut Aliases) {
     let problems = comparison
         .nodes
         .iter_mut()
         .flat_map(|node| &mut node.report.problems);
     let names = comparison.logs.iter_mut().map(|log| &mut log.name);
-    let mut aliases = Aliases::default();
     for name in names
         .chain(&mut comparison.recreated)
         .chain(&mut comparison.gone.waiting)

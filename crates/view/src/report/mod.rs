@@ -37,7 +37,7 @@ mod saved_picture;
 pub mod script;
 
 pub use cluster::cluster_report;
-pub(crate) use cluster::redact_comparison;
+pub(crate) use cluster::{redact_comparison, restore_comparison};
 pub use picture::Figure;
 
 use crate::common::broker_terms::broker_specific_text_key;

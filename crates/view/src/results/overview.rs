@@ -11,6 +11,10 @@ use storescope_model::Outcome;
 pub struct Overview {
     pub basis: VerdictData,
     pub ground: TimelineLayout,
+    /// True if the user, or the author of the capsule, has moved the startup into the past.
+    pub is_past: bool,
+    /// The worker's clock at the recovery of the user's own store.
+    pub now_ms: Option<i64>,
 }
 
 impl Overview {
@@ -20,6 +24,8 @@ impl Overview {
         Self {
             ground: TimelineLayout::new(outcome, &last),
             basis,
+            is_past: false,
+            now_ms: None,
         }
     }
 }

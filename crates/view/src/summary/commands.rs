@@ -72,10 +72,7 @@ impl Gathered {
         } else {
             self.single
         };
-        ShellCommand {
-            subcommand: None,
-            words,
-        }
+        ShellCommand::of_tool(words)
     }
 }
 

@@ -1,5 +1,7 @@
 //! The shell commands of the advice.
 
+use super::command_effect::{CommandEffect, FileExport};
+use crate::browse::message_export::ExportRequest;
 use std::collections::BTreeSet;
 use std::fmt;
 use storescope_language::escape::shell_word;
@@ -92,23 +94,60 @@ impl Invocation {
         ShellCommand {
             subcommand: Some(name),
             words,
+            effect: None,
         }
     }
 
-    /// Gives the file that `argument` writes a name that is not taken, and puts it beside the undo
-    /// file, which is outside the store.
+    /// Returns the command that makes an export into the file `name`, or a similar free one.
+    pub(crate) fn export_command(&self, request: ExportRequest, name: &str) -> ShellCommand {
+        let filters = request.filters.iter();
+        let filters = Vec::from_iter(filters.map(|it| format!("--filter {}", shell_word(it))));
+        let output = format!("-o {name}");
+        let options = (request.is_after_repair.then_some(AFTER_REPAIR).into_iter())
+            .chain(filters.iter().map(String::as_str))
+            .chain(request.only_lost.then_some("--lost"))
+            .chain([output.as_str()]);
+        let command = self.command("export", &Vec::from_iter(options));
+        ShellCommand {
+            effect: Some(CommandEffect::Export(FileExport {
+                request,
+                file: self.usable_output(name),
+                except: Vec::new(),
+                node: None,
+            })),
+            ..command
+        }
+    }
+
+    /// Returns the command that writes the script for an empty ZooKeeper into the file `name`.
+    pub(super) fn znodes_command(&self, name: &str) -> ShellCommand {
+        let file = self.usable_output(name);
+        ShellCommand {
+            effect: Some(CommandEffect::Znodes { file }),
+            ..self.command("export", &[&format!("--znodes -o {name}")])
+        }
+    }
+
+    /// Gives the file that `argument` writes, if any, its [`Self::usable_output`].
     fn with_usable_output(&self, argument: &str) -> String {
-        let output = argument.rsplit_once(' ');
-        let output = output.filter(|(before, _)| before.rsplit(' ').next() == Some("-o"));
-        let parts = output.and_then(|(before, file)| Some((before, file.rsplit_once('.')?)));
-        let Some((before, (stem, extension))) = parts else {
-            return argument.to_owned();
+        match argument.rsplit_once(' ') {
+            Some((before, name)) if before.rsplit(' ').next() == Some("-o") => {
+                format!("{before} {}", self.usable_output(name))
+            }
+            _ => argument.to_owned(),
+        }
+    }
+
+    /// Returns a name like `name` that is not taken, beside the undo file, which is outside the
+    /// store.
+    fn usable_output(&self, name: &str) -> String {
+        let Some((stem, extension)) = name.rsplit_once('.') else {
+            return name.to_owned();
         };
         let numbered = (2..u32::MAX).map(|number| format!("{stem}-{number}.{extension}"));
-        let mut names = [format!("{stem}.{extension}")].into_iter().chain(numbered);
+        let mut names = [name.to_owned()].into_iter().chain(numbered);
         let name = names.find(|name| !self.existing_outputs.contains(name));
-        let (above, name) = (self.output_folder(), name.unwrap_or_default());
-        format!("{before} {above}{name}")
+        format!("{}{}", self.output_folder(), name.unwrap_or_default())
     }
 
     /// Returns the way to the nearest folder outside the store, such as `../`, or an empty text.
@@ -194,17 +233,30 @@ pub struct ShellCommand {
     pub subcommand: Option<&'static str>,
     /// The parts between which the line may break.
     pub words: Vec<String>,
+    /// It is `None` if only the command can do its work.
+    pub effect: Option<CommandEffect>,
 }
 
 impl ShellCommand {
+    /// Creates a command for a tool of the broker.
+    pub(crate) fn of_tool(words: Vec<String>) -> Self {
+        Self {
+            subcommand: None,
+            words,
+            effect: None,
+        }
+    }
+
     /// Returns true if the command answers for the store after its repair.
     pub fn is_after_repair(&self) -> bool {
         self.words.iter().any(|word| word == AFTER_REPAIR)
     }
 
-    pub(crate) fn output_file(&self) -> Option<&str> {
-        let mut words = self.words.iter().rev();
-        words.find_map(|word| Some(word.rsplit_once("-o ")?.1))
+    pub(super) fn output_file(&self) -> Option<&str> {
+        match &self.effect {
+            Some(CommandEffect::Znodes { file }) => Some(file),
+            _ => self.exported_file(),
+        }
     }
 
     /// Makes the command find a file that an earlier one has written to `path`, outside the store.
@@ -216,13 +268,19 @@ impl ShellCommand {
     }
 
     /// Returns the file of messages that the command writes, if it is an export.
-    pub(crate) fn exported_file(&self) -> Option<&str> {
-        let file = self.output_file()?;
-        (self.subcommand == Some("export") && file.strip_suffix(".jsonl").is_some()).then_some(file)
+    pub fn exported_file(&self) -> Option<&str> {
+        match &self.effect {
+            Some(CommandEffect::Export(export)) => Some(&export.file),
+            _ => None,
+        }
     }
 
     /// Makes an export leave out the messages that the `earlier` files have.
     pub(crate) fn leave_out(&mut self, earlier: &[String]) {
+        let Some(CommandEffect::Export(export)) = &mut self.effect else {
+            return;
+        };
+        export.except.extend_from_slice(earlier);
         let options = earlier.iter().map(|file| format!("--except {file}"));
         let before_output = self.words.len().saturating_sub(1);
         self.words.splice(before_output..before_output, options);

@@ -1,45 +1,83 @@
-//! The headline for a part of a RocketMQ store, which says first what recovery does with it.
+//! The headline for a part of a RocketMQ store, which says first what recovery does with it. The page
+//! gives it for the user's own store, and a finding takes it along into a report or a capsule.
 
 use super::headline::unread_files;
 use super::{Diagnosed, Invocation, Summary, SummaryContext};
 use crate::Tone;
+use crate::browse::inventory::{Inventory, KindState};
 use storescope_advice::{Headline, Objection};
 use storescope_language::{Language, Sentence, keys};
 use storescope_model::effect::Cure;
-use storescope_model::facts;
+use storescope_model::ids::{self, file_roles};
 use storescope_model::replay::trace::Mark;
+use storescope_model::result::basis::Basis;
 use storescope_model::result::outcome::EndKind;
 use storescope_model::result::problem::Problem;
+use storescope_model::{Finding, Outcome, Severity, facts};
+
+/// Returns the finding with which a saved result keeps the headline of
+/// [`Diagnosed::with_known_first`], if the input lacks `config/`.
+pub fn config_wanted(outcome: &Outcome) -> Option<Finding> {
+    let finding = || Finding::new(ids::CONFIG_WANTED, Severity::Info, None, facts! {});
+    lacks_config(outcome).then(finding)
+}
+
+pub(crate) fn lacks_config(outcome: &Outcome) -> bool {
+    !outcome.broker.has_partitions() && lacks(outcome, file_roles::CONFIG)
+}
+
+/// Returns true if absent files other than `config/` could change the action.
+pub(crate) fn lacks_rest_of_store(outcome: &Outcome, basis: &Basis) -> bool {
+    // The absence of `config/` alone can make the files decisive.
+    basis.files.is_decisive && (!lacks_config(outcome) || lacks(outcome, file_roles::CONSUME_QUEUE))
+}
+
+fn lacks(outcome: &Outcome, role: &str) -> bool {
+    let mut kinds = Inventory::of(outcome).kinds.into_iter();
+    kinds.any(|kind| kind.id == role && kind.state != KindState::Provided)
+}
 
 impl Diagnosed<'_> {
-    /// Words the headline for an input without `config/`, which perhaps `lacks_more`.
-    pub(crate) fn with_headline_of_part(
-        self,
-        summary: Summary,
-        lacks_more: bool,
-        language: Language,
-    ) -> Summary {
-        let invocation = Invocation::default();
-        let context = SummaryContext::new(self, language, &invocation);
-        if !only_files_are_in_doubt(&context) {
+    /// Replaces a headline that absent files make empty or too bold. The advice stays as it is.
+    pub fn with_known_first(self, summary: Summary, language: Language) -> Summary {
+        if !lacks_config(self.outcome) {
             return summary;
         }
-        let (tone, caveat) = match (context.uncertain_message_count(), lacks_more) {
-            (Some(n), true) => (Tone::Warn, context.count_sentence(keys::KNOWN_ADD_REST, n)),
-            (Some(n), false) => (
-                Tone::Warn,
-                context.count_sentence(keys::KNOWN_ADD_CONFIG, n),
-            ),
-            (None, _) if summary.lost > 0 => (Tone::Lost, context.text(keys::KNOWN_WAIT)),
-            (None, true) => (Tone::Plain, context.text(keys::KNOWN_PARTIAL)),
-            (None, false) => (Tone::Plain, context.text(keys::KNOWN_NO_CONFIG)),
-        };
-        Summary {
-            tone,
-            headline: (describe_truncation(&context).then(caveat)).then(unread_files(&context)),
-            lead: "",
-            ..summary
-        }
+        let invocation = Invocation::default();
+        with_headline_of_part(&SummaryContext::new(self, language, &invocation), summary)
+    }
+}
+
+/// Gives a saved result the headline that its author saw.
+pub(super) fn as_saved(context: &SummaryContext<'_>, summary: Summary) -> Summary {
+    let mut findings = context.outcome.findings.iter();
+    if findings.any(|finding| finding.id == ids::CONFIG_WANTED) {
+        with_headline_of_part(context, summary)
+    } else {
+        summary
+    }
+}
+
+fn with_headline_of_part(context: &SummaryContext<'_>, summary: Summary) -> Summary {
+    if !only_files_are_in_doubt(context) {
+        return summary;
+    }
+    let lacks_more = lacks_rest_of_store(context.outcome, context.diagnosis.basis());
+    let (tone, caveat) = match (context.uncertain_message_count(), lacks_more) {
+        (Some(n), true) => (Tone::Warn, context.count_sentence(keys::KNOWN_ADD_REST, n)),
+        (Some(n), false) => (
+            Tone::Warn,
+            context.count_sentence(keys::KNOWN_ADD_CONFIG, n),
+        ),
+        (None, _) if summary.lost > 0 => (Tone::Lost, context.text(keys::KNOWN_WAIT)),
+        (None, true) => (Tone::Plain, context.text(keys::KNOWN_PARTIAL)),
+        (None, false) => (Tone::Plain, context.text(keys::KNOWN_NO_CONFIG)),
+    };
+    Summary {
+        tone,
+        headline: (describe_truncation(context).then(caveat)).then(unread_files(context)),
+        lead: "",
+        ..summary
     }
 }
 

@@ -5,6 +5,7 @@
 mod answer;
 mod basis;
 mod cause;
+mod command_effect;
 mod commands;
 mod conditions;
 mod consequence;
@@ -35,6 +36,7 @@ pub use answer::Choice;
 pub(crate) use answer::{OpenQuestion, OtherAnswer, OtherPremise};
 pub use basis::role_label;
 pub(crate) use basis::stated_premises;
+pub use command_effect::CommandEffect;
 pub use conditions::plan_conditions;
 pub use consequence::consequence;
 pub(crate) use consequence::startup_result;
@@ -45,6 +47,8 @@ pub use hypothetical::{
 };
 pub use incident::Incident;
 pub use invocation::{Invocation, ShellCommand};
+pub use known::config_wanted;
+pub(crate) use known::{lacks_config, lacks_rest_of_store};
 pub use placeholders::{describe_placeholders, store_placeholders};
 pub use problems::ListedCause;
 pub(crate) use step::steps_for_findings;
@@ -369,7 +373,7 @@ fn summarise(
         notes: conditions::advice_conditions(context, price),
     };
     let summary = answer.into_summary(context.language);
-    Summary {
+    let summary = Summary {
         lead,
         pins: problems::pins(context, &summary.causes),
         other_costs: cost_labels::other_costs(context),
@@ -382,8 +386,12 @@ fn summarise(
         warnings: warnings::warnings(context, hazards),
         basis: basis::basis_line(context),
         ..summary
-    }
-    .without_hypothetical_advice(context.outcome, context.plans, context.language)
+    };
+    known::as_saved(context, summary).without_hypothetical_advice(
+        context.outcome,
+        context.plans,
+        context.language,
+    )
 }
 
 /// Diagnoses and words a result that comes without an [`Analysis`](storescope_engine::Analysis).

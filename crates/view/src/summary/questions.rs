@@ -4,6 +4,7 @@ use super::invocation::AS_ONLY_COPY;
 use super::names::{first_fact, list_names};
 use super::steps::worded_with_command;
 use super::{DescribedStep, OpenQuestion, OtherAnswer, OtherPremise, SummaryContext, step};
+use crate::browse::message_export::ExportRequest;
 use storescope_advice::{AdvisedStep, Assumption, Question};
 use storescope_language::{FindingText, keys};
 use storescope_model::edit::Edit;
@@ -53,7 +54,7 @@ fn describe_question(context: &SummaryContext<'_>, question: &Question) -> OpenQ
     let (basis, invocation) = (context.diagnosis.basis(), context.invocation);
     let compare = || Some(invocation.comparison_command());
     let recover = |options: &[&str]| Some(invocation.command("recover", options));
-    let export = || Some(invocation.command("export", &["-o messages.jsonl"]));
+    let export = || Some(invocation.export_command(ExportRequest::default(), "messages.jsonl"));
     let as_only_copy = || recover(&[AS_ONLY_COPY]);
     let source = match basis.role.id.as_str() {
         node_roles::ONLY_COPY => keys::QUESTION_BACKUP,

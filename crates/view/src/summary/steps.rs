@@ -3,12 +3,12 @@
 use super::invocation::{AFTER_REPAIR, ShellCommand};
 use super::names::list_names;
 use super::step::{step, steps_for_kind};
-use super::{DescribedStep, SummaryContext, join_sentences};
+use super::{CommandEffect, DescribedStep, SummaryContext, join_sentences};
+use crate::browse::message_export::ExportRequest;
 use crate::results::plans;
 use crate::results::verdict::order_without_plans;
 use std::collections::BTreeSet;
 use storescope_advice::{AdvisedStep, Assumption, StepKind};
-use storescope_language::escape::shell_word;
 use storescope_language::{FindingText, Language, Sentence, keys};
 use storescope_model::edit::Edit;
 use storescope_model::effect::Cure;
@@ -97,9 +97,14 @@ fn plain(sentence: Sentence) -> DescribedStep {
     step(sentence, Vec::new(), [])
 }
 
-fn filter_option(finding: &Finding) -> Option<String> {
-    let filter = finding.facts.get("filter").and_then(Fact::as_text)?;
-    Some(format!("--filter {}", shell_word(filter)))
+fn filter_of(finding: &Finding) -> Option<String> {
+    Some(
+        finding
+            .facts
+            .get("filter")
+            .and_then(Fact::as_text)?
+            .to_owned(),
+    )
 }
 
 /// One advised step while it is being worded.
@@ -181,6 +186,12 @@ impl StepWords<'_> {
         worded_with_command(self.context, key, facts, Some(command))
     }
 
+    /// Returns the text `key` with the command of an export.
+    fn export(&self, key: &str, facts: Facts, request: ExportRequest, file: &str) -> DescribedStep {
+        let command = self.context.invocation.export_command(request, file);
+        worded_with_command(self.context, key, facts, Some(command))
+    }
+
     fn describe_remedies(&self, remedies: &[Remedy]) -> Vec<DescribedStep> {
         let context = self.context;
         let one = match remedies {
@@ -202,15 +213,14 @@ impl StepWords<'_> {
             [Remedy::Offer { plan, .. }, ..] => self.offer(*plan),
             [Remedy::Export, ..] => {
                 let output = if self.has_reserve() {
-                    "-o reserve.jsonl"
+                    "reserve.jsonl"
                 } else {
-                    "-o lost.jsonl"
+                    "lost.jsonl"
                 };
-                let options = ["--lost", output];
                 let purpose = self
                     .has_reserve()
                     .then(|| context.text(keys::FIX_EXPORT_RESERVE));
-                self.run(keys::FIX_EXPORT, facts! {}, "export", &options)
+                self.export(keys::FIX_EXPORT, facts! {}, ExportRequest::lost(), output)
                     .with_reason(purpose.unwrap_or_default())
             }
             [Remedy::ListLosses, ..] => self.list_of_losses(),
@@ -264,19 +274,32 @@ impl StepWords<'_> {
     }
 
     fn own_command(&self, finding: &Finding) -> Option<ShellCommand> {
+        let invocation = self.context.invocation;
         if finding.has_cure(Cure::CopyFromMaster) {
-            return Some(self.context.invocation.comparison_command());
+            return Some(invocation.comparison_command());
         }
         let line = Language::English.find(&FindingText::OwnCommand.key(&finding.id))?;
-        let (name, options) = line.split_once(' ').unwrap_or((line, ""));
-        let filter = filter_option(finding);
-        let mut options = vec![filter.as_deref().unwrap_or(""), options];
-        options.retain(|option| !option.is_empty());
-        // An archive stays as it was, so its export would have the messages that the repair saves.
-        if self.context.invocation.is_archived && finding.is(FindingRole::ExportsMessages) {
-            options = self.after_applied_plan(&options);
-        }
-        Some(self.context.invocation.command(name, &options))
+        let export = |only_lost, file| {
+            // An archive stays as it was, so its export would have the messages that the repair
+            // saves.
+            let follows_plan = invocation.is_archived && finding.is(FindingRole::ExportsMessages);
+            let request = ExportRequest {
+                filters: Vec::from_iter(filter_of(finding)),
+                only_lost,
+                is_after_repair: follows_plan && self.has_local_repair(),
+            };
+            invocation.export_command(request, file)
+        };
+        Some(match *Vec::from_iter(line.split(' ')) {
+            ["export", "-o", file] => export(false, file),
+            ["export", "--lost", "-o", file] => export(true, file),
+            ["export", "--znodes", "-o", file] => invocation.znodes_command(file),
+            [name, ref options @ ..] => {
+                debug_assert_ne!(name, "export", "the page would have no button for {line}");
+                invocation.command(name, options)
+            }
+            [] => return None,
+        })
     }
 
     /// Names the plan that deletes consumed messages. It gets no command, which would be pasted.
@@ -333,26 +356,25 @@ impl StepWords<'_> {
     }
 
     fn export_intact(&self, n: u64) -> DescribedStep {
-        let options = self.after_applied_plan(&["--lost", "-o lost.jsonl"]);
-        self.run(
+        let request = ExportRequest {
+            is_after_repair: self.has_local_repair(),
+            ..ExportRequest::lost()
+        };
+        self.export(
             keys::FIX_EXPORT_INTACT,
             facts! { n = n },
-            "export",
-            &options,
+            request,
+            "lost.jsonl",
         )
     }
 
     fn export_undone(&self, remedies: &[Remedy]) -> DescribedStep {
         let findings = remedies.iter().filter_map(Remedy::finding);
-        let filters: Vec<_> = findings.filter_map(filter_option).collect();
-        let options = filters.iter().map(String::as_str);
-        let options: Vec<_> = options.chain(["-o aborted.jsonl"]).collect();
-        let command = self.context.invocation.command("export", &options);
+        let request = ExportRequest::matching(findings.filter_map(filter_of));
+        let has_filters = !request.filters.is_empty();
+        let command = (self.context.invocation).export_command(request, "aborted.jsonl");
         DescribedStep {
-            commands: (!filters.is_empty())
-                .then_some(command)
-                .into_iter()
-                .collect(),
+            commands: Vec::from_iter(has_filters.then_some(command)),
             ..self.text(keys::FIX_EXPORT_UNDONE)
         }
     }
@@ -392,11 +414,13 @@ impl StepWords<'_> {
         questions.any(|it| it.assumption == Assumption::StaysStopped)
     }
 
+    fn has_local_repair(&self) -> bool {
+        Plan::best_local(self.context.plans).is_some_and(|plan| !plan.is_unrepaired())
+    }
+
     /// Returns the `options` of a command that selects what stays lost after the steps.
     fn after_applied_plan<'o>(&self, options: &[&'o str]) -> Vec<&'o str> {
-        let is_repaired =
-            Plan::best_local(self.context.plans).is_some_and(|plan| !plan.is_unrepaired());
-        let option = is_repaired.then_some(AFTER_REPAIR);
+        let option = self.has_local_repair().then_some(AFTER_REPAIR);
         option.into_iter().chain(options.iter().copied()).collect()
     }
 
@@ -471,7 +495,11 @@ impl StepWords<'_> {
     }
 
     fn repair_order(&self, plan: usize) -> DescribedStep {
-        let (context, command) = (self.context, self.repair_command(plan));
+        let context = self.context;
+        let command = ShellCommand {
+            effect: Some(CommandEffect::Repair { plan }),
+            ..self.repair_command(plan)
+        };
         let broker = &context.outcome.broker;
         let facts = facts! { example = broker.release_option(&broker.release) };
         let placeholder =

@@ -11,6 +11,7 @@ use crate::output_options::OutputOption;
 use crate::paths::Grouping;
 use crate::progress::with_read_progress;
 use crate::store_options::StoreArgs;
+use crate::terminal::queue_note;
 use crate::{failed_reads, input};
 use std::process::ExitCode;
 use std::slice;
@@ -22,7 +23,7 @@ use storescope_engine::analysis::nodes::{
 use storescope_engine::cluster::peer::{InProcess, Peer, Saved};
 use storescope_language::Language;
 use storescope_model::contents::replicas::ReplicaComparison;
-use storescope_view::cluster::shared::SharedCluster;
+use storescope_view::cluster::shared::{ClusterStartup, SharedCluster};
 
 const DETAILS: &str = "\
 Examples:
@@ -70,11 +71,26 @@ impl ReplicasArgs {
         };
         args.connect_with(&self.connection)?;
         args.output = self.output.admit(&args)?;
-        Ok(with_comparison(&args, |comparison| {
-            let status = Status::of_replicas(comparison).code();
-            ClusterScreen::new(&args, comparison).print(status, serde_json::Value::Null)
-        }))
+        Ok(match saved_cluster(&args) {
+            Some(Ok(saved)) => print(&args, &saved.comparison, &saved.startup),
+            Some(Err(why)) => fail(&why),
+            None => with_compared_nodes(&args, |it| print(&args, it, &ClusterStartup::default())),
+        })
     }
+}
+
+/// Prints a comparison. One for a startup in the past says so first, and has no commands.
+fn print(args: &CommonArgs, comparison: &ReplicaComparison, startup: &ClusterStartup) -> ExitCode {
+    let mut screen = ClusterScreen::new(args, comparison);
+    let mut more = serde_json::Value::Null;
+    if let Some(notice) = startup.past_notice(screen.language) {
+        more = serde_json::json!({ "past": notice.to_string() });
+        screen.headline = notice.then(screen.headline);
+        for step in &mut screen.steps {
+            step.commands.clear();
+        }
+    }
+    screen.print(Status::of_replicas(comparison).code(), more)
 }
 
 /// Compares the nodes that the arguments name. If only one path is given, it is searched for the
@@ -84,13 +100,19 @@ pub fn with_comparison(
     print: impl FnOnce(&ReplicaComparison) -> ExitCode,
 ) -> ExitCode {
     match saved_cluster(args) {
-        Some(Ok(saved)) if saved.startup.is_past => {
-            return fail("this capsule is for a startup in the past. Open it on the page");
-        }
-        Some(Ok(saved)) => return print(&saved.comparison),
-        Some(Err(why)) => return fail(&why),
-        None => {}
+        Some(Ok(saved)) if saved.startup.is_past => fail(
+            "this capsule is for a startup in the past. `storescope replicas` and the page show it",
+        ),
+        Some(Ok(saved)) => print(&saved.comparison),
+        Some(Err(why)) => fail(&why),
+        None => with_compared_nodes(args, print),
     }
+}
+
+fn with_compared_nodes(
+    args: &CommonArgs,
+    print: impl FnOnce(&ReplicaComparison) -> ExitCode,
+) -> ExitCode {
     match open_nodes(args) {
         Ok(nodes) if nodes.is_empty() || nodes.len() + args.nodes.gone.len() < 2 => usage_error(
             "replicas needs the stores of at least two nodes, or one folder that holds them",
@@ -110,7 +132,11 @@ fn saved_cluster(args: &CommonArgs) -> Option<Result<SharedCluster, String>> {
     let extension = args.path.extension()?;
     let is_capsule = args.path.is_file() && (extension == "zip" || extension == "html");
     let files = is_capsule.then(|| input::list_files(slice::from_ref(&args.path)))?;
-    open_saved_cluster(files.ok()?)
+    let saved = open_saved_cluster(files.ok()?)?;
+    for warning in saved.iter().flat_map(|saved| &saved.warnings) {
+        queue_note(&args.language.finding(warning).to_string());
+    }
+    Some(saved)
 }
 
 fn open_nodes(args: &CommonArgs) -> Result<Vec<Box<dyn Peer>>, String> {

@@ -89,6 +89,7 @@ impl ReportArgs {
 
 fn report_of_nodes(comparison: ReplicaComparison, options: &ReportOptions) -> String {
     let cluster = SharedCluster {
+        warnings: Vec::new(),
         startup: ClusterStartup::default(),
         comparison,
     };

@@ -64,6 +64,7 @@ fn parse_request<'f>(
     let mut request = Request::from_json(message).map_err(|error| error.to_string())?;
     if let Request::Recover { asked: options }
     | Request::RecoverNow { asked: options }
+    | Request::RecoverAgain { asked: options, .. }
     | Request::Glance { asked: options }
     | Request::OutcomeComplete { asked: options, .. } = &mut request
     {

@@ -7,7 +7,7 @@ use storescope_language::Language;
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::contents::replicas::ReplicaComparison;
 use storescope_model::contents::rows::Explanation;
-use storescope_model::facts;
+use storescope_model::{Finding, facts};
 use storescope_view::cluster::nodes::{Node, NodePlace, ServedCluster, route_to_all_nodes};
 use storescope_view::cluster::shared::{ClusterStartup, SharedCluster};
 use storescope_view::cluster::summary::cluster_summary;
@@ -30,6 +30,8 @@ pub struct Cluster {
     given: Option<Rc<ServedCluster>>,
     /// The choices of a capsule's author.
     pub saved_startup: Option<ClusterStartup>,
+    /// Why the names files beside a capsule were not used.
+    pub saved_warnings: Vec<Finding>,
     files: Rc<InputFiles>,
 }
 
@@ -45,6 +47,7 @@ impl ShownCluster {
         Box::new(SharedCluster {
             startup: self.startup.clone(),
             comparison: ReplicaComparison::clone(&self.comparison),
+            warnings: Vec::new(),
         })
     }
 }
@@ -92,6 +95,10 @@ impl Cluster {
             options: options.clone(),
             answers: ClusterAnswers::default(),
             given,
+            saved_warnings: saved
+                .clone()
+                .flat_map(|saved| saved.warnings.clone())
+                .collect(),
             saved_startup: saved.map(|saved| saved.startup.clone()).next(),
             files: files.clone(),
         };
@@ -200,6 +207,16 @@ impl Cluster {
         self.nodes
             .iter()
             .any(|node| node.place != NodePlace::Elsewhere)
+    }
+
+    /// Returns true if the page's input has the store of the node with this index in `comparison`,
+    /// which lists the stores before the summaries.
+    pub fn has_store_of(&self, comparison: &ReplicaComparison, node: usize) -> bool {
+        let summaries = self
+            .nodes
+            .iter()
+            .filter(|it| it.place == NodePlace::Elsewhere);
+        self.can_compare_again() && node + summaries.count() < comparison.nodes.len()
     }
 
     pub fn chosen_node(&self, route: &Route) -> Option<&Node> {

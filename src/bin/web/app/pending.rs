@@ -57,7 +57,7 @@ impl PendingReplies {
     pub fn on_request(&mut self, request: &Request) {
         match request {
             Request::Ask { .. } => self.answers.push(PendingWork::begin()),
-            Request::Recover { .. } | Request::RecoverNow { .. } => {
+            Request::Recover { .. } | Request::RecoverNow { .. } | Request::RecoverAgain { .. } => {
                 self.recovery = Some(PendingWork::begin());
             }
             // The worker abandons the verification of its previous store.

@@ -222,6 +222,11 @@ queries! {
         => Answer::Link(Result<String, String>);
     ExportMessages { export: MessageExport, earlier: Vec<MessageExport> } = Question::Messages { export, earlier }
         => Answer::Messages(Result<(String, ExportSummary), String>);
+    ExportNodeMessages { options: Box<RecoveryOptions>, export: (usize, MessageExport), earlier: Vec<(usize, MessageExport)> }
+        = Question::NodeMessages { options, export, earlier }
+        => Answer::Messages(Result<(String, ExportSummary), String>);
+    ExportZnodes = Question::Znodes
+        => Answer::Znodes(Result<String, String>);
     SaveRows { filter: Box<Filter> } = Question::RowLines(filter)
         => Answer::Messages(Result<(String, ExportSummary), String>);
     ExportLosses { filter: Box<LossFilter>, format: ExportFormat } = Question::LossLines { filter, lines: format }

@@ -161,7 +161,8 @@ impl PartialOutcome {
         let Overview {
             ground: layout,
             basis: verdict_data,
-            ..
+            is_past,
+            now_ms,
         } = overview;
         let final_state = &self.replay.last;
         // The worker sends the loss map and the retention findings after the outcome.
@@ -177,6 +178,8 @@ impl PartialOutcome {
             replay: self.replay.into(),
             layout: layout.into(),
             deciding_step: verdict_data.deciding,
+            is_past,
+            now_ms,
             retention_findings: Vec::new(),
             glossary_cache: RefCell::default(),
             diagnosis_cache: DiagnosisCache::default(),
@@ -202,6 +205,10 @@ pub struct LoadedStore {
     pub diagram: Rc<DiagramData>,
     /// The step that decides the result.
     pub deciding_step: u32,
+    /// The worker decides this, so that the page agrees with what it saves.
+    pub(super) is_past: bool,
+    /// The worker's clock at the recovery of the user's own store.
+    pub(super) now_ms: Option<i64>,
 
     /// Caches the glossary for the most recently used language.
     pub(super) glossary_cache: RefCell<Option<(Language, Rc<Glossary>)>>,
@@ -234,11 +241,7 @@ impl LoadedStore {
     /// Returns true if the user, or the author of the capsule, has moved the startup of their own
     /// store into the past.
     pub fn starts_in_the_past(&self) -> bool {
-        let is_past = |at| summary::past_startup(at, js_sys::Date::now() as i64).is_some();
-        match self.summary.capsule {
-            Some(_) => summary::is_saved_past(&self.outcome),
-            None => self.is_users_live_store() && self.options.at.is_some_and(is_past),
-        }
+        self.is_past
     }
 
     /// Returns true if the user, or the author of the capsule, has edited the store.

@@ -172,7 +172,18 @@ impl Workers {
             // The recovered state of the files was lost with the old worker, so the new worker
             // repeats the recovery before it answers.
             (WorkerRole::Recover, Some(loaded)) => {
-                self.recover(loaded.options_with_startup_time(), false)
+                let request = match loaded.now_ms {
+                    Some(now_ms) => Request::RecoverAgain {
+                        asked: loaded.options.clone(),
+                        now_ms,
+                    },
+                    None => Request::Recover {
+                        asked: loaded.options_with_startup_time(),
+                    },
+                };
+                self.busy = true;
+                self.get_or_start(role)?.send(request);
+                Ok(())
             }
             _ => Ok(()),
         }

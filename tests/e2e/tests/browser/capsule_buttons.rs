@@ -78,3 +78,36 @@ fn no_button_of_a_redacted_capsule_leads_to_an_error() -> Result<()> {
     assert_eq!(browser.console_errors()?, [""; 0]);
     Ok(())
 }
+
+#[test]
+fn a_kafka_capsule_has_a_time_axis_and_says_where_its_names_come_from() -> Result<()> {
+    let store = crate::stores::incident("kafka-page-zeroed")?;
+    let author = crate::stores::open_at_startup_time(&store.0)?;
+    let folder = TempDir::new("capsule", |_| {})?;
+    let mut paths = Vec::new();
+    for (buttons, name) in [
+        (&["#export", "#capsule-save"][..], "storescope-capsule.zip"),
+        (&["#capsule-names"], "storescope-capsule.names.json"),
+    ] {
+        paths.push(folder.0.join(name));
+        std::fs::write(
+            folder.0.join(name),
+            crate::picture::download(&author, buttons, name)?,
+        )?;
+    }
+    for (files, key) in [
+        (&paths[..1], "capsule.redacted"),
+        (&paths[..], "capsule.restored"),
+    ] {
+        let reader = crate::salvage::start_page()?;
+        reader.open_until(
+            |reader| reader.drop_paths("body", files),
+            |reader| reader.exists("#capsule"),
+        )?;
+        let notice = reader.text("#capsule")?;
+        assert!(notice.contains(&*crate::texts::english(key)), "{notice}");
+        assert_eq!(notice.contains("redacted"), files.len() == 1);
+        reader.wait_for_element("#map .axis .time")?;
+    }
+    Ok(())
+}

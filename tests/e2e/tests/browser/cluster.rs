@@ -282,3 +282,12 @@ fn the_link_and_the_report_of_a_clusters_past_startup_say_so() -> Result<()> {
     assert!(report.contains("not advice for today") && !report.contains("--in-place"));
     Ok(())
 }
+
+#[test]
+fn an_export_step_saves_the_messages_of_its_node() -> Result<()> {
+    let nodes = stores::recorded("cluster", "rocketmq-controller-fork")?;
+    let browser = open(&nodes.0)?;
+    let saved = crate::picture::download(&browser, &["#fix [data-export]"], "fork-2.jsonl")?;
+    assert_eq!(String::from_utf8(saved)?.lines().count(), 155);
+    Ok(())
+}

@@ -114,6 +114,25 @@ fn the_first_step_saves_the_file_of_its_export_command() -> Result<()> {
 }
 
 #[test]
+fn the_step_for_an_empty_zookeeper_saves_the_script_of_its_command() -> Result<()> {
+    let store = stores::recorded("advice/operations", "kafka-zk-empty")?;
+    let mut export = Command::new(command_line()?);
+    export.args(["export", "--znodes", "--replicas", "1"]);
+    let expected = export.arg(&store.0).output()?.stdout;
+    let browser = start_page()?;
+    let name = store.0.file_name().unwrap_or_default().to_string_lossy();
+    let url = Page::shared()?.url();
+    browser.goto(&format!("{url}#store={name}&view=result&replicas=1"))?;
+    browser.wait_for_element("#drop")?;
+    browser.drop_store(&store.0)?;
+    browser.advice()?;
+    let saved =
+        crate::picture::download(&browser, &["#fix [data-export='znodes.sh']"], "znodes.sh")?;
+    assert!(!expected.is_empty() && saved == expected);
+    Ok(())
+}
+
+#[test]
 fn a_filtered_list_saves_the_rows_that_it_shows() -> Result<()> {
     let store = stores::incident("kafka-abort-markers-zeroed")?;
     let downloads = TempDir::new("downloads", |_| {})?;

@@ -69,7 +69,7 @@ fn messages_that_only_the_absent_config_could_explain_are_uncertain() -> Result<
     browser.drop_store(&store.0)?;
     assert_eq!(
         browser.advice()?,
-        "Recovery will truncate nothing. Add config/ to this page before you start: 92 messages are in no queue."
+        "Recovery will truncate nothing. Add config/ to the input before you start: 92 messages are in no queue."
     );
     assert_eq!(browser.data("#advice", "action")?, "unknown");
     browser.wait_for_element("#map [data-uncertain]")?;

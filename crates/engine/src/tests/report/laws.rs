@@ -94,9 +94,12 @@ fn a_capsule_a_link_and_a_report_have_the_authors_headline_and_steps() {
         let (store, asked) = draw(seed);
         let is_past = asked.at < Some(NOW_MS - 600_000);
         let mut expected = on_command_line(&store, &asked);
-        let mut seen = summary(&mut expected);
+        let printed = summary(&mut expected);
+        let outcome = expected.outcome(&mut drop).unwrap();
+        let mut seen = expected.with_diagnosis(&outcome, |it| {
+            it.with_known_first(printed, Language::English)
+        });
         if is_past {
-            let outcome = expected.outcome(&mut drop).unwrap();
             seen = seen.in_the_past(&outcome, expected.plans(&mut drop).ok(), Language::English);
         }
         let titles = |it: &Summary| Vec::from_iter(it.steps.iter().map(|it| it.title.to_string()));
@@ -110,7 +113,7 @@ fn a_capsule_a_link_and_a_report_have_the_authors_headline_and_steps() {
         );
         assert_eq!(titles(&named), titles(&seen), "seed {seed}");
         // These have aliases in place of the names.
-        let shape = |it: &Summary| (it.action, it.lost, it.steps.len(), it.is_past);
+        let shape = |it: &Summary| (it.action, it.tone, it.lost, it.steps.len(), it.is_past);
         for mut reader in [author.share(false), author.share_link()] {
             assert_eq!(shape(&summary(&mut reader)), shape(&seen), "seed {seed}");
         }

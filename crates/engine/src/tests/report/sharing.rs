@@ -2,7 +2,10 @@
 
 use super::author::{Author, NOW_MS};
 use crate::Analysis;
+use analysed::kafka::KafkaCase;
 use storescope_bytes::store::StorePath;
+use storescope_language::Language;
+use storescope_model::contents::loss_map::{DiagramRowLosses, LossClass, LossMap};
 use storescope_model::lab_action::SimulatedWriteOrFault;
 use storescope_view::protocol::{Answer, Question};
 use storescope_view::report::{Figure, Format};
@@ -79,6 +82,48 @@ fn a_simulation_keeps_the_authors_losses_and_has_no_commands() {
             .report(Format::Markdown, Vec::new())
             .contains("storescope repair")
     );
+}
+
+#[test]
+fn the_headline_for_an_input_without_config_travels_with_the_result() {
+    let caveat = Language::English.text("known.no-config");
+    let mut author = Author::new("crash-intact", |_| {});
+    for reader in [author.share(true), author.share(false), author.share_link()] {
+        let findings = &reader.opened().findings;
+        assert!(findings.iter().any(|it| it.id == "config-wanted"));
+        let advice = reader.advice().unwrap().unwrap().sentence;
+        assert!(advice.contains(caveat), "{advice}");
+    }
+    for format in [Format::Markdown, Format::Html] {
+        assert!(author.report(format, Vec::new()).contains(caveat));
+    }
+}
+
+#[test]
+fn a_redacted_kafka_capsule_has_the_times_of_its_most_affected_partition() {
+    let cases = analysed::kafka::cases();
+    let mut checked = 0;
+    for case in cases.iter().take(20) {
+        let mut author = Author::of(case.store(), case.recovery_options());
+        let evidence = author.share(false).evidence(&mut drop).unwrap();
+        let losses = LossMap::from_iter(evidence.losses.iter().flatten());
+        let truncated = |row: &&DiagramRowLosses| row.classes.contains_key(&LossClass::Truncated);
+        for times in &evidence.times {
+            let mut partitions = evidence.outcome.partitions.iter();
+            assert!(
+                partitions.any(|it| it.name == times.log.as_str()),
+                "{times:?}"
+            );
+            if losses
+                .of_log(times.log.as_str())
+                .filter(truncated)
+                .is_some()
+            {
+                checked += usize::from(times.samples.len() > 1);
+            }
+        }
+    }
+    assert!(checked > 0);
 }
 
 #[test]

@@ -5,18 +5,21 @@ use super::super::widgets::state_switch::StateSwitch;
 use super::super::widgets::svg::{DiagramInteraction, render_diagram};
 use super::super::widgets::width_observer::use_width;
 use super::super::{ViewProps, sentence};
+use super::export_button::ExportButton;
 use super::problems::Problems;
 use super::question::Question;
 use super::replica_table::ReplicaTable;
 use super::{assumptions, steps, verdict};
 use crate::app::cluster::Cluster;
+use crate::app::query_sender::QuerySender;
 use crate::app::state::PtrEqRc;
 use storescope_language::{Language, keys};
 use storescope_model::contents::replicas::ReplicaComparison;
 use storescope_model::result::advice::AdvisedAction;
+use storescope_view::browse::message_filter::fields_for_logs;
 use storescope_view::diagram;
 use storescope_view::navigation::route::{Navigation, Route};
-use storescope_view::summary::{DescribedStep, Summary};
+use storescope_view::summary::{DescribedStep, StepExport, Summary, step_exports};
 use yew::prelude::*;
 
 /// Shows all nodes. Returns `None` if one is chosen, or if they cannot be compared.
@@ -87,6 +90,7 @@ pub struct ClusterProps {
     pub language: Language,
     pub on_navigate: Callback<Navigation>,
     pub copy: Callback<String>,
+    pub queries: QuerySender,
     /// The last section of the steps, which leads to the report.
     pub write_up: Html,
     /// The menu of versions, if the page can compare the nodes again.
@@ -108,6 +112,7 @@ impl ClusterProps {
             language: view.language,
             on_navigate: view.on_navigate.clone(),
             copy: view.copy.clone(),
+            queries: view.queries.clone(),
             write_up: steps::render_way_to_report(view),
             version: cluster
                 .can_compare_again()
@@ -178,20 +183,43 @@ pub fn ClusterRecovery(props: &ClusterProps) -> Html {
 fn render_steps(summary: &Summary, props: &ClusterProps) -> Html {
     let language = props.language;
     let is_past = props.way_back.is_some();
-    let render_step = |step: &DescribedStep| {
+    let render_step = |step: &DescribedStep, exports: &[StepExport]| {
         let numbers = summary.numbers_of(step);
         let causes = (1..).zip(&summary.causes);
         let own = causes.filter(|(number, _)| summary.causes.len() > 1 && numbers.contains(number));
         let commands: Vec<_> = step.commands.iter().filter(|_| !is_past).collect();
+        let is_own = |export: &&StepExport| {
+            (commands.iter()).any(|command| command.exported_file() == Some(&export.file))
+        };
         html! {
             <li>
                 { steps::render_title(step, own.map(|(number, cause)| (number, cause.costs.tone))) }
                 { steps::render_commands(language, &commands) }
-                { steps::render_copy_button(language, &props.copy, &commands) }
+                <div class="row">
+                    { steps::render_copy_button(language, &props.copy, &commands) }
+                    { for exports.iter().filter(is_own).map(|export| html! {
+                        <ExportButton key={export.file.clone()} queries={props.queries.clone()} {language}
+                            step={export.clone()} options_of_nodes={props.cluster.options.clone()} />
+                    }) }
+                </div>
             </li>
         }
     };
-    let render = |steps: &[DescribedStep]| steps.iter().map(render_step).collect();
+    let render = |steps: &[DescribedStep]| {
+        let mut exports = step_exports(steps, fields_for_logs(props.comparison.has_partitions));
+        exports.retain(|export| {
+            let mut nodes = export
+                .earlier
+                .iter()
+                .chain([export])
+                .filter_map(|it| it.node);
+            nodes.all(|node| props.cluster.has_store_of(&props.comparison, node))
+        });
+        steps
+            .iter()
+            .map(|step| render_step(step, &exports))
+            .collect()
+    };
     let question = Question {
         route: &props.route,
         language,

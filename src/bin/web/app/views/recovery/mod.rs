@@ -18,6 +18,7 @@ mod skipped_check;
 mod steps;
 pub mod verdict;
 mod wanted_input;
+mod znodes_button;
 
 use super::ViewProps;
 use super::timeline::{Surroundings, TimelineView, route_to_problem};

@@ -5,6 +5,7 @@ use super::problems::pin_class;
 use super::question::Question;
 use super::remaining_losses::RemainingLossesButton;
 use super::script_button::ScriptButton;
+use super::znodes_button::ZnodesButton;
 use crate::app::views::shell::workbench::Dialog;
 use crate::app::views::{ViewProps, sentence};
 use storescope_language::{Language, Sentence, keys};
@@ -14,7 +15,7 @@ use storescope_view::diagram::svg::text_width;
 use storescope_view::navigation::route::{StoreState, View};
 use storescope_view::results::groups::consumer_groups_under_plans;
 use storescope_view::summary::{
-    DescribedStep, ShellCommand, Summary, describe_placeholders, step_exports,
+    CommandEffect, DescribedStep, ShellCommand, Summary, describe_placeholders, step_exports,
 };
 use yew::prelude::*;
 
@@ -113,13 +114,23 @@ fn runs(step: &DescribedStep, subcommand: &str) -> bool {
 }
 
 fn render_each_step(view: &ViewProps, summary: &Summary, steps: &[DescribedStep]) -> Html {
-    let of_plan = steps.iter().position(|step| runs(step, "repair"));
-    let mut exports = step_exports(steps, view.message_filter_fields());
-    exports.retain(|_| view.loaded.has_file_contents());
-    let render = |(index, step): (usize, &DescribedStep)| {
-        let exports = exports
-            .iter()
-            .filter(|it| step.commands.contains(&it.command));
+    let has_files = view.loaded.has_file_contents();
+    let exports = step_exports(steps, view.message_filter_fields());
+    // Returns the button that takes the place of an `export` command.
+    let export_button = |command: &ShellCommand| match command.effect.as_ref()? {
+        _ if !has_files => None,
+        CommandEffect::Export(own) => {
+            let step = exports.iter().find(|it| it.file == own.file)?.clone();
+            Some(html! {
+                <ExportButton key={command.to_string()} queries={view.queries.clone()} language={view.language} {step} />
+            })
+        }
+        CommandEffect::Znodes { file } => Some(html! {
+            <ZnodesButton key={command.to_string()} view={view.clone()} file={file.clone()} />
+        }),
+        CommandEffect::Repair { .. } => None,
+    };
+    let render = |step: &DescribedStep| {
         let numbers = summary.numbers_of(step);
         let is_selective = summary.pins.len() > 1 && steps.len() > 1;
         let pins = summary
@@ -132,11 +143,8 @@ fn render_each_step(view: &ViewProps, summary: &Summary, steps: &[DescribedStep]
             .iter()
             .filter(|command| match command.subcommand {
                 None | Some("repair") => true,
-                Some("export") => exports.clone().all(|it| it.command != **command),
-                Some(_) => {
-                    step.compares_nodes()
-                        || command.is_after_repair() && !view.loaded.has_file_contents()
-                }
+                Some("export") => export_button(command).is_none(),
+                Some(_) => step.compares_nodes() || command.is_after_repair() && !has_files,
             });
         // Nobody should run a command that was worked out for the past.
         let commands = Vec::from_iter(commands.filter(|_| !view.loaded.starts_in_the_past()));
@@ -150,17 +158,15 @@ fn render_each_step(view: &ViewProps, summary: &Summary, steps: &[DescribedStep]
                 { render_commands(view.language, &commands) }
                 <div class="row">
                     { render_copy_button(view.language, &view.copy, &commands) }
-                    if of_plan == Some(index) { { render_plan_button(view) } }
-                    { for exports.map(|it| html! {
-                        <ExportButton key={it.command.to_string()} view={view.clone()} step={it.clone()} />
-                    }) }
+                    { render_plan_button(view, step) }
+                    { for step.commands.iter().filter_map(export_button) }
                     { render_list_button(view, step) }
                     { render_only_copy_button(view, step) }
                 </div>
             </li>
         }
     };
-    steps.iter().enumerate().map(render).collect()
+    steps.iter().map(render).collect()
 }
 
 /// Renders what a step says, with the number and the tone of each problem that it is for.
@@ -209,13 +215,16 @@ pub fn render_copy_button(
     )
 }
 
-/// Renders the button that downloads the script of the plan that the steps apply, or opens the
+/// Renders the button that downloads the script of the plan that the step applies, or opens the
 /// plans if it has none.
-fn render_plan_button(view: &ViewProps) -> Option<Html> {
-    let plan = view.with_diagnosis(|it| {
-        let steps = it.diagnosis.steps().iter();
-        (steps.chain(it.diagnosis.steps_without_copy())).find_map(|step| step.repair())
-    })?;
+fn render_plan_button(view: &ViewProps, step: &DescribedStep) -> Option<Html> {
+    let plan = step
+        .commands
+        .iter()
+        .find_map(|command| match command.effect {
+            Some(CommandEffect::Repair { plan }) => Some(plan),
+            _ => None,
+        })?;
     let best = view.repair_plans()?.get(plan)?;
     let onclick = view.navigate_on_click(view.route.in_view(View::Plans));
     Some(html! {

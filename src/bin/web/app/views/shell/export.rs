@@ -205,6 +205,7 @@ pub fn ClusterExport(props: &ClusterExportProps) -> Html {
                 <button id="report-save" onclick={save_report}>{ language.text(keys::CLUSTER_SAVE_REPORT) }</button>
                 <button id="picture-save" onclick={save_picture}>{ language.text(keys::PICTURE_SAVE) }</button>
                 <button id="capsule-save" onclick={save_capsule}>{ language.text(keys::CLUSTER_SAVE_CAPSULE) }</button>
+                { render_save_name_mapping_button(&exporter.status, language) }
             </div>
             <p id="report-said" class="quiet" role="status">{ status_text(&exporter.status, language) }</p>
             { props.children.clone() }

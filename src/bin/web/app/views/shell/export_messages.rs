@@ -2,6 +2,7 @@
 
 use super::export_row::{ExportChoice, ExportRow};
 use crate::app::query::{self, Query};
+use crate::app::query_sender::QuerySender;
 use crate::app::views::browse::messages::filter;
 use crate::app::views::widgets::download;
 use crate::app::views::{ViewProps, sentence};
@@ -97,7 +98,7 @@ pub fn export_messages(
         Ok((export, _)) => {
             let earlier = Vec::new();
             let query = query::ExportMessages { export, earlier };
-            save_messages(query, FILE_NAME, status, view);
+            save_messages(query, FILE_NAME, status, &view.queries);
         }
         Err(word) => {
             let error = (view.language).plain(keys::EXPORTED_BAD_FILTER, &facts! { word = word });
@@ -111,11 +112,11 @@ pub fn save_messages(
     query: impl Query<Reply = Result<(String, ExportSummary), String>>,
     name: &str,
     status: &UseStateHandle<MessageExportStatus>,
-    view: &ViewProps,
+    queries: &QuerySender,
 ) {
     status.set(MessageExportStatus::Exporting);
     let (status, name) = (status.setter(), name.to_owned());
-    (view.queries).send(query, move |file| {
+    queries.send(query, move |file| {
         status.set(download_messages(file, &name))
     });
 }

@@ -57,7 +57,10 @@ pub fn NodesScreen(props: &NodesScreenProps) -> Html {
     let way_back = (shown.startup.past_notice(language))
         .map(|it| html! { <section id="in-the-past"><p>{ render_sentence(&it) }</p></section> });
     let version = cluster.saved_startup.as_ref().map(|_| {
-        html! { <span id="capsule" class="quiet">{ language.text(keys::CLUSTER_SAVED) }</span> }
+        let warnings = cluster.saved_warnings.iter().map(|warning| {
+            html! { <span class="problem-inline">{ render_sentence(&language.finding(warning)) }</span> }
+        });
+        html! { <><span id="capsule" class="quiet">{ language.text(keys::CLUSTER_SAVED) }</span>{ for warnings }</> }
     });
     let write_up = html! {
         <ClusterExport cluster={shown} queries={props.queries.clone()} {language}>
@@ -78,7 +81,7 @@ pub fn NodesScreen(props: &NodesScreenProps) -> Html {
     html! {
         <main class="summaries">
             <ClusterRecovery {cluster} {comparison} {route} {language} {on_navigate} {copy} {write_up}
-                {way_back} {version} />
+                {way_back} {version} queries={props.queries.clone()} />
         </main>
     }
 }

@@ -137,10 +137,10 @@ fn render_exported_analysis_notice(view: &ViewProps) -> Html {
         return html! {};
     };
     let language = view.language;
-    let missing = if capsule.with_names {
-        keys::CAPSULE_PART
-    } else {
-        keys::CAPSULE_NO_BYTES
+    let (names, missing) = match (capsule.with_names, capsule.has_restored_names) {
+        (true, _) => (None, keys::CAPSULE_PART),
+        (false, true) => (Some(keys::CAPSULE_RESTORED), keys::CAPSULE_NO_BYTES),
+        (false, false) => (Some(keys::CAPSULE_REDACTED), keys::CAPSULE_NO_BYTES),
     };
     let missing = (!capsule.is_whole).then(|| language.text(missing));
     let edited = edited_notice_from_findings(&view.loaded.summary.findings, language)
@@ -149,7 +149,9 @@ fn render_exported_analysis_notice(view: &ViewProps) -> Html {
         <div class={classes!("notice", edited.is_some().then_some("edited"))} id="capsule" role="note">
             <p>
                 if let Some(edited) = &edited { { sentence::render_sentence(edited) }{ " " } }
-                { language.plain(keys::CAPSULE_OF, &capsule.facts) }{ " " }{ missing }
+                { language.plain(keys::CAPSULE_OF, &capsule.facts) }{ " " }
+                if let Some(names) = names { { language.text(names) }{ " " } }
+                { missing }
             </p>
         </div>
     }

@@ -24,7 +24,12 @@ pub fn SaveButton(SaveButtonProps { view, filter }: &SaveButtonProps) -> Html {
         let (status, view, filter) = (status.clone(), view.clone(), filter.clone());
         move |_: MouseEvent| {
             let filter = filter.clone();
-            save_messages(query::SaveRows { filter }, FILE_NAME, &status, &view);
+            save_messages(
+                query::SaveRows { filter },
+                FILE_NAME,
+                &status,
+                &view.queries,
+            );
         }
     };
     html! {
