@@ -18,7 +18,7 @@ use storescope_model::ids::node_roles;
 use storescope_model::result::advice::AdvisedAction;
 use storescope_model::result::basis::{InputExtent, Subject};
 use storescope_model::result::plan::Plan;
-use storescope_model::result::problem::Remedy;
+use storescope_model::result::problem::{Origin, Remedy};
 use storescope_model::{Fact, Facts, Finding, ids};
 
 pub(super) fn describe_steps(
@@ -137,9 +137,20 @@ impl StepWords<'_> {
         let (StepKind::Apply(remedies) | StepKind::KeepExpired(remedies)) = &step.kind else {
             return Sentence::default();
         };
-        let mut findings = remedies.iter().filter_map(Remedy::finding);
-        let is_limited = self.context.diagnosis.basis().extent == InputExtent::NewestFiles
-            && findings.any(|finding| finding.facts.contains_key("enough"));
+        let diagnosis = self.context.diagnosis;
+        let problems = step
+            .problems
+            .iter()
+            .filter_map(|index| diagnosis.problems().get(*index));
+        let is_for_downtime = problems.into_iter().any(|it| it.origin == Origin::Downtime);
+        let has_value = |remedy: &Remedy| match remedy {
+            Remedy::Settings { .. } => is_for_downtime,
+            other => other
+                .finding()
+                .is_some_and(|it| it.facts.contains_key("enough")),
+        };
+        let is_limited =
+            diagnosis.basis().extent == InputExtent::NewestFiles && remedies.iter().any(has_value);
         let caveat = is_limited.then(|| self.context.text(keys::FIX_RETENTION_OF_PART));
         caveat.unwrap_or_default()
     }
