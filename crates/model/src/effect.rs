@@ -111,6 +111,8 @@ pub enum FindingRole {
     MissingLogFile,
     /// The log lacks its oldest files, and the step for that says to include or restore them.
     LacksOlderFiles,
+    /// The input lacks queues of a special kind, so the simulation creates ordinary ones for them.
+    LacksQueues,
     /// One of several directories is empty, and has not been formatted.
     UnformattedDirectory,
     /// One of the directories is empty, and the broker would take it for a new one.

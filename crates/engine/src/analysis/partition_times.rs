@@ -15,7 +15,7 @@ const MAX_PARTITIONS: usize = 8;
 const PARTS: i64 = 4;
 
 impl Analysis {
-    /// Returns times for the partitions that lose the most, or else for those that recovery changes.
+    /// Returns times for the partitions that lose the most, or else that recovery changes.
     pub(super) fn partition_times(
         &self,
         outcome: &Outcome,

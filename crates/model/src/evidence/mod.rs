@@ -55,7 +55,7 @@ pub struct Evidence {
     /// The damage in each log. It is empty in analyses that were saved by older versions.
     #[serde(default)]
     pub damage: Vec<DamagedRange>,
-    /// The times for the axis of the most affected partitions, which is drawn without their records.
+    /// The times with which the most affected partitions get an axis without their records.
     #[serde(default)]
     pub times: Vec<PartitionTimes>,
 }

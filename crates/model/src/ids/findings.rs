@@ -540,7 +540,7 @@ findings! {
     // Files are missing from the input, or cannot be read. Only a limiting warning withholds the
     // advice.
     [Never, Nothing, Measured, ProvideFiles] {
-        pub BATCH_QUEUES_ABSENT = "batch-queues-absent",
+        pub BATCH_QUEUES_ABSENT = "batch-queues-absent" as LacksQueues,
         pub K_DIRECTORIES_MISSING = "k-directories-missing" as OmittedDirectory,
         pub K_DIRECTORY_UNKNOWN = "k-directory-unknown" as OmittedDirectory,
         pub K_METADATA_ELSEWHERE = "k-metadata-elsewhere",

@@ -5,7 +5,7 @@
 
 use super::outcome::Outcome;
 use crate::facts;
-use crate::finding::Finding;
+use crate::finding::{Finding, FindingRole};
 use crate::ids;
 use crate::replay::fact::{Fact, Facts};
 use crate::replay::map::LaneKind;
@@ -77,9 +77,8 @@ impl Outcome {
 
     /// Counts the rebuilt queue entries, without those of queues that were left out of the input.
     pub fn known_rebuilt_queue_entries(&self) -> u64 {
-        // The simulation puts the messages of absent batch queues into new ordinary ones.
         let lacks_queues =
-            |it: &Finding| shows_queues_left_out(it) || it.id == ids::BATCH_QUEUES_ABSENT;
+            |it: &Finding| shows_queues_left_out(it) || it.is(FindingRole::LacksQueues);
         let absent = self
             .findings
             .iter()

@@ -1,5 +1,5 @@
-//! The headline for a part of a RocketMQ store, which says first what recovery does with it. The page
-//! gives it for the user's own store, and a finding takes it along into a report or a capsule.
+//! The headline for a part of a RocketMQ store, which says first what recovery does with it. The
+//! page gives it for the user's own store, and a finding takes it along into a report or a capsule.
 
 use super::headline::unread_files;
 use super::{Diagnosed, Invocation, Summary, SummaryContext};
