@@ -100,7 +100,7 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
             ("engine/input/archives", "by_content"),
             ("bytes/store/archive/zip", "crc decode_to_end"),
             ("bytes/store/cache/file", "end_of_data"),
-            ("bytes/store/cache/scan_memory", "append"),
+            ("bytes/store/scan_memory", "append"),
             ("bytes/store/cache/scans", "read_exact_at"),
             ("bytes/store/cache/tail", "end_of_data_expecting_zeros read_exact_at"),
             ("bytes/store/stripes/threads", "read_exact_at"),

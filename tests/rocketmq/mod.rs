@@ -9,8 +9,12 @@ mod compaction_log;
 #[cfg(unix)]
 mod config_v2;
 mod consumer_offsets;
+#[cfg(target_os = "linux")]
+mod damaged_fields;
 #[cfg(unix)]
 mod dledger_disks;
+#[cfg(target_os = "linux")]
+mod large_truncation;
 mod other_logs;
 #[cfg(unix)]
 mod rehearsal;
@@ -18,6 +22,8 @@ mod rehearsal;
 mod rocksdb_repairs;
 #[cfg(unix)]
 mod run_totals;
+#[cfg(unix)]
+mod steps_and_results;
 #[cfg(unix)]
 mod timer_fillers;
 #[cfg(target_os = "linux")]

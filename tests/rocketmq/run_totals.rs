@@ -9,7 +9,8 @@ use rayon::prelude::*;
 use serde_json::{Value, json};
 use std::cell::Cell;
 use std::rc::Rc;
-use storescope_bytes::store::stripes::{RecordTotals, ScanTask, StripeResults, TotalsKind};
+use storescope_bytes::store::FileMemo;
+use storescope_bytes::store::stripes::{ScanTask, StripeResults};
 use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
 use storescope_engine::input;
 use storescope_model::broker::{RecoveryOptions, RecoveryResult};
@@ -18,6 +19,9 @@ const LOG_BYTES: usize = 8 << 20;
 const QUEUE_BYTES: usize = 4000;
 const MESSAGES: u64 = 900;
 
+/// The hashes of the tags `tag` and `d`.
+const TAG_HASH: i64 = 114_586;
+const OP_TAG_HASH: i64 = 100;
 const OP_QUEUE: usize = 0;
 const DELAY_QUEUE: usize = 1;
 
@@ -56,7 +60,14 @@ fn store_with_oddities(odd_messages: &[u64], rng: &mut Rng) -> Store {
         }
         let mut record = message.encode();
         let offset = log.len() as u64;
-        let mut entry = [&offset.to_be_bytes()[..], &record[..4], &[0; 8]].concat();
+        let tags_code = TAG_HASH * i64::from(message.properties.contains("TAGS\x01tag"))
+            + OP_TAG_HASH * i64::from(message.properties.contains("TAGS\x01d"));
+        let mut entry = [
+            &offset.to_be_bytes()[..],
+            &record[..4],
+            &tags_code.to_be_bytes(),
+        ]
+        .concat();
         match oddity {
             Some(7) => record[200] ^= 1,
             Some(8) => record.fill(0),
@@ -217,8 +228,8 @@ impl ReadAt for ReplayCounter {
         })))
     }
 
-    fn cached_totals_at(&self, offset: u64, kind: &TotalsKind) -> Option<Rc<dyn RecordTotals>> {
-        self.0.cached_totals_at(offset, kind)
+    fn memo(&self, range: &std::ops::Range<u64>) -> Option<&FileMemo> {
+        self.0.memo(range)
     }
 }
 

@@ -340,7 +340,10 @@ impl Grounds<'_> {
         steps.extend(check.map(|remedy| follow_up(&repairs, StepKind::Apply(vec![remedy]))));
         steps.extend(self.steps_in(Phase::Prepare));
         let lists = self.steps_in(Phase::ListLosses);
-        let intact = self.intact_messages_that_stay_lost();
+        let rescued = Plan::best_local(self.plans).map_or(0, |plan| plan.expect.rescued);
+        let intact = self
+            .intact_messages_that_stay_lost()
+            .saturating_add(rescued);
         let export = (intact > 0 && !lists.is_empty() && self.exportable_messages().is_none())
             .then(|| follow_up(&lists, StepKind::ExportIntact(intact)));
         // Producers have nothing to send if the export has every lost message.

@@ -196,7 +196,7 @@ impl LogSearch for NextDelayOffsets {
         let mut next_offsets = BTreeMap::new();
         // The queue id and offset of each delayed message whose copy has not been seen yet.
         let mut waiting = WaitingMessages::<(i32, i64)>::default();
-        records::scan_log(store, RecordDetail::Fields, &mut |item| {
+        records::scan_log(store, RecordDetail::Staged, &mut |item| {
             let ScanItem::Record(record) = item else {
                 return Ok(());
             };

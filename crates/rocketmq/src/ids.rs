@@ -19,6 +19,7 @@ pub(crate) const REPAIR_REBUILD_DLEDGER_INDEX: &str = "dledger-index-anew";
 pub(crate) const REPAIR_DUPLICATION_OFF: &str = "duplication-off";
 pub(crate) const REPAIR_ENTRIES_ERASED: &str = "entries-erased";
 pub(crate) const REPAIR_REBUILD_EXTENSION: &str = "extension-anew";
+pub(crate) const REPAIR_FIELDS_CORRECTED: &str = "fields-corrected";
 pub(crate) const REPAIR_FILE_LENGTH: &str = "file-length";
 pub(crate) const REPAIR_IDLE_QUEUES_RECREATED: &str = "idle-queues-recreated";
 pub(crate) const REPAIR_INDEX_TIME_OUT: &str = "index-time-out";

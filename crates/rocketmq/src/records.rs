@@ -19,12 +19,12 @@ use crate::format::topics;
 use crate::startup::record::check_message::RecordCheckOptions;
 use crate::startup::record::log_walker::LogWalker;
 use crate::startup::record::run_totals::RunTotals;
-use crate::startup::record::summary::{RecordSummaries, RecordSummary, integrity_options};
+use crate::startup::record::summaries::RecordSummaries;
+use crate::startup::record::summary::{RecordSummary, integrity_options};
 use std::ops::Range;
 use storescope_bytes::decode::crc::rocketmq_crc32;
 use storescope_bytes::decode::num::{long_of, pos_of, u32_bits, u64_of, usize_of};
 use storescope_bytes::decode::{Cursor, CursorError};
-use storescope_bytes::store::stripes::RecordTotals as _;
 use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 use storescope_model::Location;
 
@@ -48,9 +48,32 @@ pub enum ScanItem<'r> {
     /// Announces a run of ordinary records. They follow one by one, unless the visitor has what it
     /// needs from the totals and sets `skip`. A log with overlapping files has no runs.
     Run {
-        totals: &'r RunTotals,
+        run: Run<'r>,
         skip: &'r mut bool,
     },
+}
+
+/// A run of ordinary records, with its place.
+#[derive(Clone, Copy)]
+pub struct Run<'r> {
+    pub totals: &'r RunTotals,
+    path: &'r StorePath,
+    position: u64,
+}
+
+impl Run<'_> {
+    /// Yields the records other than plain messages, from the `notes` of [`RunTotals::staged`].
+    /// Only op records have their bytes.
+    pub fn staged_records<'n>(self, notes: &'n [u8]) -> impl Iterator<Item = Record<'n>> {
+        RecordSummary::parse_all(notes).map(move |summary| {
+            let offset = summary.fields().commit_log_offset;
+            let at = (self.position).saturating_add(offset.abs_diff(self.totals.log_offsets.start));
+            Record {
+                bytes: summary.op_record(),
+                ..Record::from_summary(summary, self.path, at, offset)
+            }
+        })
+    }
 }
 
 impl ScanItem<'_> {
@@ -199,18 +222,24 @@ pub struct StoredHeaderFields {
 pub enum RecordDetail {
     /// The visitor needs [`Record::bytes`].
     Bytes,
+    /// Like [`Self::Bytes`], and runs are announced.
+    BytesOrRuns,
     /// The visitor needs every field except [`Record::bytes`], so the summaries of intact records
     /// are enough.
     Fields,
+    /// Like [`Self::Fields`], and runs are announced.
+    Runs,
+    /// Like [`Self::Fields`], but plain messages may be left out; see [`RunTotals::staged`].
+    Staged,
     /// The visitor needs the bytes of op records, and of the records that recovery may reject with
-    /// this `forceVerifyPropCRC`.
+    /// this `forceVerifyPropCRC`. Runs are announced.
     BytesForRepair { with_property_crc: bool },
 }
 
 impl RecordDetail {
     fn is_covered_by(self, summary: RecordSummary<'_>) -> bool {
         let Self::BytesForRepair { with_property_crc } = self else {
-            return self == Self::Fields;
+            return true;
         };
         let accepted = summary.accepted_under(&RecordCheckOptions {
             property_crc: with_property_crc,
@@ -238,15 +267,17 @@ pub fn scan_log_from(
 ) -> Result<(), ReadError> {
     let files = commit_log_files(store);
     // Visitors identify a run by its log offsets alone, which are ambiguous if files overlap.
-    let visit: &mut dyn FnMut(ScanItem<'_>) -> Result<(), ReadError> =
-        if has_overlapping_files(store, &files) {
-            &mut |item: ScanItem<'_>| match item {
-                ScanItem::Run { .. } => Ok(()),
-                item => visit(item),
-            }
-        } else {
-            visit
-        };
+    let has_runs = !has_overlapping_files(store, &files);
+    let visit = &mut |item: ScanItem<'_>| match item {
+        ScanItem::Run { .. } if !has_runs => Ok(()),
+        ScanItem::Run { run, skip } if detail == RecordDetail::Staged => {
+            let notes = run.totals.staged.bytes();
+            *skip = notes.is_some();
+            (run.staged_records(&notes.unwrap_or_default()))
+                .try_for_each(|record| visit(ScanItem::Record(record)))
+        }
+        item => visit(item),
+    };
     let mut end = None;
     for (start, path) in files {
         if start < from {
@@ -298,12 +329,16 @@ pub(crate) fn window_for_one_record(file: &dyn ReadAt, size: u64) -> ReadWindow<
     ReadWindow::for_point_reads(file).at_most(size.saturating_add(FRAME_LEN))
 }
 
-/// Reads a record of `store` again to pass its body to `visit`, for a scan that omits bodies.
+/// Passes the body of a record of `store` to `visit`, and reads it if the scan has omitted it.
 pub fn reread_body(
     store: &Store,
     record: &Record<'_>,
     visit: impl FnOnce(&[u8]),
 ) -> Result<(), ReadError> {
+    if !record.bytes.is_empty() {
+        visit(record.body());
+        return Ok(());
+    }
     let location = &record.place;
     let Some(file) = store.get(&location.file) else {
         return Ok(());
@@ -357,14 +392,23 @@ fn scan_file(
         _ => LogWalker::with_summaries(&**file, start, 0..size),
     };
     let mut corrupt_from: Option<i64> = None;
+    let mut read_until = 0;
     while walker.position().saturating_add(FRAME_LEN) <= size {
         let (position, log_offset) = (walker.position(), walker.log_offset());
         // Do not use a summary right after a corrupt range. A record there is accepted only if its
         // `physicalOffset` field is correct.
         if let Some(summaries) = &mut walker.summaries
             && corrupt_from.is_none()
-            && let Some(len) =
-                visit_summarized(summaries, path, position, log_offset, detail, visit)?
+            && position >= read_until
+            && let Some(len) = visit_summarized(
+                summaries,
+                path,
+                position,
+                log_offset,
+                detail,
+                &mut read_until,
+                visit,
+            )?
         {
             walker.advance(len);
             continue;
@@ -373,7 +417,10 @@ fn scan_file(
             RecordProbeResult::Blank => break,
             RecordProbeResult::Record(mut record) => {
                 // The visitor sees the same record whether or not a summary was available.
-                if detail == RecordDetail::Fields {
+                if matches!(
+                    detail,
+                    RecordDetail::Fields | RecordDetail::Runs | RecordDetail::Staged
+                ) {
                     record.bytes = &[];
                 }
                 if let Some(from) = corrupt_from.take() {
@@ -429,7 +476,7 @@ pub(crate) fn scan_part(
 }
 
 /// Visits the run or the record at `position` without reading it. Returns its length, or `None` if
-/// the record must be read.
+/// the record must be read. If all of a run must be read, `read_until` is set to its end.
 #[inline(always)]
 fn visit_summarized(
     summaries: &mut RecordSummaries<'_>,
@@ -437,17 +484,30 @@ fn visit_summarized(
     position: u64,
     log_offset: i64,
     detail: RecordDetail,
+    read_until: &mut u64,
     visit: &mut dyn FnMut(ScanItem<'_>) -> Result<(), ReadError>,
 ) -> Result<Option<u64>, ReadError> {
-    if let Some(run) = summaries.run_at(position, log_offset) {
+    if detail != RecordDetail::Fields
+        && let Some(totals) = &summaries.run_at(position, log_offset)
+    {
         let mut is_skipped = false;
         visit(ScanItem::Run {
-            totals: &run,
+            run: Run {
+                totals,
+                path,
+                position,
+            },
             skip: &mut is_skipped,
         })?;
         if is_skipped {
-            return Ok(Some(run.record_bytes()));
+            return Ok(Some(totals.record_bytes()));
         }
+        if detail == RecordDetail::BytesOrRuns {
+            *read_until = position.saturating_add(totals.record_bytes());
+        }
+    }
+    if detail == RecordDetail::BytesOrRuns {
+        return Ok(None);
     }
     let summary = summaries.at(position);
     let Some(summary) = summary.filter(|summary| detail.is_covered_by(*summary)) else {
@@ -827,7 +887,7 @@ mod tests {
         }
         let _cache = Cache::wrap_store_files(&mut store);
         let mut has_runs = false;
-        scan_log(&store, RecordDetail::Fields, &mut |item| {
+        scan_log(&store, RecordDetail::Runs, &mut |item| {
             has_runs |= matches!(item, ScanItem::Run { .. });
             Ok(())
         })

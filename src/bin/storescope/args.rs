@@ -20,7 +20,7 @@ pub struct DepthOptions {
     /// For the advice on a log over 2 GiB, read only the files that startup affects
     #[arg(long)]
     pub quick: bool,
-    /// For a log over 2 GiB, also try other versions, and add the check and checksums to a report
+    /// For a log over 2 GiB, add the check and checksums to a report
     #[arg(long, hide_short_help = true, conflicts_with = "quick")]
     pub full: bool,
 }

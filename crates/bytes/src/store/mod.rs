@@ -21,6 +21,7 @@ pub mod overlay;
 pub mod partial_file;
 mod read_at;
 pub mod same_bytes;
+mod scan_memory;
 mod scratch;
 pub mod spliced;
 pub mod spool;
@@ -29,8 +30,10 @@ pub mod surroundings;
 mod window;
 mod written_page;
 
+pub use memo::FileMemo;
 pub use read_at::{MemoryFileWithMtime, ReadAt, ReadError};
 pub use read_at::{read_at_most, read_range};
+pub use scan_memory::RecordedNotes;
 pub(crate) use scratch::{ScratchFile, TEMP_FILE, TempFileFactory};
 pub use surroundings::NearbyFiles;
 pub use window::{PAGE, ReadWindow};

@@ -10,7 +10,7 @@
 //! what changes afterwards.
 
 use super::compressed_page::CompressedPage;
-use super::stripes::{RecordTotals, ScanTask, StripeResults, TotalsKind, VerifiedRecordRange};
+use super::stripes::{ScanTask, StripeResults, VerifiedRecordRange};
 use super::written_page::{Page, RecentlyDecompressedPages};
 use super::{DiskUsage, ReadAt, ReadError, ReadWindow, Store, StorePath, read_range};
 use crate::decode::num::{distance, u64_of, usize_of};
@@ -236,14 +236,6 @@ impl ReadAt for OverlayFile {
             run.is_empty() || !file.is_written_in(start..stop)
         };
         Some(Box::new(base.start_parallel_scan(task)?.filter(counts)))
-    }
-
-    fn cached_totals_at(&self, offset: u64, kind: &TotalsKind) -> Option<Rc<dyn RecordTotals>> {
-        let totals = self.base.as_ref()?.cached_totals_at(offset, kind)?;
-        let records = offset..offset.saturating_add(totals.record_bytes());
-        self.base_file_if_unedited(&records)
-            .is_some()
-            .then_some(totals)
     }
 
     fn base_file_if_unedited(&self, range: &Range<u64>) -> Option<&Rc<dyn ReadAt>> {

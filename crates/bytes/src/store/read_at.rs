@@ -1,7 +1,8 @@
 //! The trait for positioned reads, which hides whether a file is in memory, on disk or a `Blob` in
 //! a browser.
 
-use super::stripes::{RecordTotals, ScanTask, StripeResults, TotalsKind};
+use super::memo::FileMemo;
+use super::stripes::{ScanTask, StripeResults};
 use crate::decode::num::{u64_of, usize_of};
 use serde::{Deserialize, Serialize};
 use std::ffi::OsStr;
@@ -27,10 +28,9 @@ pub trait ReadAt {
         None
     }
 
-    /// Returns the totals of the range of records that starts at `offset`, if an earlier scan has
-    /// recorded such a range. It never reads the file.
-    fn cached_totals_at(&self, _offset: u64, _kind: &TotalsKind) -> Option<Rc<dyn RecordTotals>> {
-        None
+    /// Returns what the cache remembers about the unedited file, unless an edit touches `range`.
+    fn memo(&self, range: &Range<u64>) -> Option<&FileMemo> {
+        self.base_file_if_unedited(range)?.memo(range)
     }
 
     /// Returns the first offset at or after `offset` that may contain data, so that holes need not
@@ -183,8 +183,8 @@ impl ReadAt for Rc<dyn ReadAt> {
         (**self).start_parallel_scan(task)
     }
 
-    fn cached_totals_at(&self, offset: u64, kind: &TotalsKind) -> Option<Rc<dyn RecordTotals>> {
-        (**self).cached_totals_at(offset, kind)
+    fn memo(&self, range: &Range<u64>) -> Option<&FileMemo> {
+        (**self).memo(range)
     }
 
     fn data_from(&self, offset: u64) -> Option<u64> {

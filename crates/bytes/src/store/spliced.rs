@@ -1,6 +1,6 @@
 //! Files that are put together from ranges of other files, without copying their bytes.
 
-use super::stripes::{RecordTotals, ScanTask, StripeResults, TotalsKind};
+use super::stripes::{ScanTask, StripeResults};
 use super::{ReadAt, ReadError, read_range};
 use crate::decode::num::{distance, u64_of, usize_of};
 use std::fmt;
@@ -180,12 +180,6 @@ impl ReadAt for SplicedFile {
         }
         self.base_file_if_unedited(&task.part)?
             .start_parallel_scan(task)
-    }
-
-    fn cached_totals_at(&self, offset: u64, kind: &TotalsKind) -> Option<Rc<dyn RecordTotals>> {
-        let totals = self.original.as_ref()?.cached_totals_at(offset, kind)?;
-        self.base_file_if_unedited(&(offset..offset.saturating_add(totals.record_bytes())))?;
-        Some(totals)
     }
 
     fn base_file_if_unedited(&self, range: &Range<u64>) -> Option<&Rc<dyn ReadAt>> {

@@ -41,13 +41,14 @@ impl Assessment {
         let mut collector = LossRunCollector::new(&recovery.outcome);
         let store = analysis.store();
         let options = analysis.options();
+        let progress = &mut furthest_pass(&recovery.outcome, progress);
 
         let simulated = lab::simulate_other_versions(
             store,
             options,
             &recovery.outcome,
             fill_sentences,
-            progress,
+            &mut |pass| progress(Progress { bytes: 0, ..pass }),
         );
         let is_unreadable = recovery.outcome.end.kind == EndKind::Unreadable;
         let (other_version_results, plans) = match simulated {
@@ -67,6 +68,21 @@ impl Assessment {
             lost_topics: collector.topics(),
             losses: collector.into_rows(),
         }
+    }
+}
+
+/// Returns a callback that reports how far any pass has come through the log. Only the first pass
+/// reads it, so that progress never goes back.
+fn furthest_pass(outcome: &Outcome, report: &mut dyn FnMut(Progress)) -> impl FnMut(Progress) {
+    let of = (outcome.ledger.total.bytes).saturating_sub(outcome.ledger.unwritten.bytes);
+    let mut bytes = 0;
+    move |pass| {
+        let scaled = u128::from(pass.bytes)
+            .saturating_mul(of.into())
+            .checked_div(pass.of.into());
+        let reached = scaled.map_or(0, |scaled| u64::try_from(scaled).unwrap_or(of));
+        bytes = reached.clamp(bytes, of);
+        report(Progress { bytes, of });
     }
 }
 

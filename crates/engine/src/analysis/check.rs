@@ -8,6 +8,14 @@ use storescope_model::result::check_report::CheckReport;
 use storescope_view::text;
 
 impl Analysis {
+    /// Announces a check, so that the scans before it keep what it needs of each record.
+    pub fn expect_check(&self) {
+        let mut files = self.store().files();
+        if let Some(memo) = files.find_map(|(_, file)| file.memo(&(0..0))) {
+            memo.expect_replay();
+        }
+    }
+
     /// Reads the entire store and reports all damage, including damage that startup does not look
     /// for.
     pub fn damage(&self, progress: &mut dyn FnMut(Progress)) -> Result<&CheckReport, BadRequest> {

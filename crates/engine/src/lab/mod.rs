@@ -160,8 +160,7 @@ impl OtherVersions {
 /// Simulates the startup under every other broker version that could have written the files.
 /// `describe` adds the sentences to each outcome.
 ///
-/// The result is empty if the options name a version, if the store has no verdict, or if one of the
-/// startups would read too much.
+/// The result is empty if the options name a version, or if the store has no verdict.
 pub(crate) fn simulate_other_versions(
     store: &Store,
     options: &RecoveryOptions,
@@ -176,43 +175,15 @@ pub(crate) fn simulate_other_versions(
     }
     let mut others = OtherVersions::default();
     let groups = other_release_groups(store, options, &outcome.broker);
-    if outcome.end.kind == EndKind::Unreadable || !are_affordable(&groups, store, options, outcome)?
-    {
+    if outcome.end.kind == EndKind::Unreadable {
         return Ok(others);
     }
     for group in groups {
         others.simulate_group(&group, store, options, outcome, describe, progress)?;
-        // The search for plans tries no other version on such a store.
-        if outcome.has_large_log() || outcome.has_many_files() {
+        // Keeping them would take more memory than simulating them again takes time.
+        if outcome.has_many_files() {
             others.startups.clear();
         }
     }
     Ok(others)
-}
-
-/// Returns true if the startup under each of `groups` reads little enough to be simulated unasked.
-fn are_affordable(
-    groups: &[Vec<&str>],
-    store: &Store,
-    options: &RecoveryOptions,
-    outcome: &Outcome,
-) -> Result<bool, BadRequest> {
-    /// After a clean shutdown, RocketMQ scans three commit log files of 1 GiB.
-    const MAX_BYTES: u64 = 4 << 30;
-    const MAX_FILES: usize = 50_000;
-    if outcome.count_used_files() > MAX_FILES {
-        return Ok(false);
-    }
-    if outcome.ledger.total.bytes <= MAX_BYTES {
-        return Ok(true);
-    }
-    let broker = input::model_for(store, options);
-    for release in groups.iter().filter_map(|group| group.first()) {
-        let scenario = WhatIf::with_release(options, outcome.broker.release_option(release));
-        let preview = broker.steps_before_log_scan(store, &scenario.asked)?;
-        if !preview.is_refused && preview.reads.is_none_or(|bytes| bytes > MAX_BYTES) {
-            return Ok(false);
-        }
-    }
-    Ok(true)
 }

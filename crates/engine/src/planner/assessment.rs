@@ -28,8 +28,8 @@ use storescope_model::{Fact, Finding, Progress, Severity, history, ids};
 /// Options that select how thoroughly a store is assessed. By default, all of the log is read.
 #[derive(Clone, Copy, Debug)]
 pub struct AssessmentScope {
-    /// Like `all_losses`. For a large store, also try the plans under other broker versions, and
-    /// include the check and the files' checksums in reports and capsules.
+    /// Like `all_losses`. For a large store, also include the check and the files' checksums in
+    /// reports and capsules.
     pub whole_log: bool,
     /// Search all of a large log for losses, and not only the files that startup affects.
     pub all_losses: bool,
@@ -262,8 +262,7 @@ fn forget_counts_on_full_disk(plan: &mut Plan) {
     }
 }
 
-/// Sets up the search for plans. Without `whole_log`, it tests no other broker version on a store
-/// that has many files, or old files that `recovery` does not affect.
+/// Sets up the search for plans. One that leaves files unread tests no other broker version.
 fn prepare_search<'s>(
     store: &'s Store,
     recovery: &RecoveryResult,
@@ -274,14 +273,7 @@ fn prepare_search<'s>(
 ) -> Result<PlanSearch<'s>, ReadError> {
     let simulator = prepare_simulator(store, recovery, options, scope, progress)?;
     let broker_used = &recovery.outcome.broker;
-    let has_few_files = !recovery.outcome.has_many_files();
-    let has_old_files = if scope.is_quick() {
-        !simulator.skipped_files.is_empty()
-    } else {
-        !(scope.quick().skipped_files(store, recovery, options)?).is_empty()
-    };
-    let is_thorough = scope.whole_log || has_few_files && !has_old_files;
-    let always_tests_second_crash = is_thorough || has_few_files && !scope.is_quick();
+    let is_thorough = simulator.skipped_files.is_empty();
     let version_conflict = if scope.is_quick() {
         None
     } else {
@@ -301,7 +293,7 @@ fn prepare_search<'s>(
         simulator,
         other_versions,
         other_startups,
-        always_tests_second_crash,
+        always_tests_second_crash: is_thorough,
         seeks_faster_plan: scope.faster_plans,
         last_startup: None,
         version_conflict,
@@ -323,7 +315,6 @@ pub(super) fn prepare_simulator<'s>(
         time_ms: options.at.or(scope.now_ms),
         skipped_files: scope.skipped_files(store, recovery, options)?,
         progress,
-        startup_count: 0,
         finishing: Vec::new(),
         committed_offsets: Default::default(),
     })

@@ -187,9 +187,35 @@ impl PlanSearch<'_> {
             plans.insert(offered.saturating_add(1), faster);
         }
 
+        if let Some(best) = plans.first_mut() {
+            self.count_rescued(best, !recovery.outcome.broker.has_partitions())?;
+        }
         self.offer_restore(&mut plans, damaged, &local_search)?;
         self.add_plan_of_only_copy(&mut plans)?;
         Ok((plans, None))
+    }
+
+    /// Counts the destroyed messages of `plan` that can be exported from their originals. The
+    /// repair of a cluster exports those by itself.
+    fn count_rescued(
+        &mut self,
+        plan: &mut Plan,
+        has_commit_log: bool,
+    ) -> Result<(), SimulationError> {
+        let simulator = &mut self.simulator;
+        let has_destroyed = (plan.expect.losses)
+            .is_some_and(|it| it.permanently_lost_user_messages() > it.intact_lost_user_messages());
+        // Only a commit log holds several forms of one message.
+        let salvager = simulator.broker.salvager().filter(|_| has_commit_log);
+        if let Some(salvager) =
+            salvager.filter(|_| has_destroyed && !simulator.options.may_have_other_nodes)
+        {
+            let (edited, options) = simulator.apply_repairs(&plan.remedies)?;
+            let recovery = simulator.recover(&edited, &options)?;
+            let examined = simulator.files_to_examine(simulator.original, &recovery)?;
+            plan.expect.rescued = salvager.count_rescued(&examined, &recovery, &options)?;
+        }
+        Ok(())
     }
 
     /// Adds the plan to restore the files of the `damaged` messages from a replica or a backup,

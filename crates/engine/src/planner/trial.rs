@@ -41,7 +41,6 @@ pub(super) struct PlanSimulator<'s> {
     /// Log files that are not searched for losses unless a repair affects them.
     pub skipped_files: BTreeSet<StorePath>,
     pub progress: &'s mut dyn FnMut(Progress),
-    pub startup_count: u64,
     /// The repairs that would finish the plans that were simulated.
     pub finishing: Vec<Finishing>,
     /// The highest offsets that any startup so far has loaded.
@@ -137,30 +136,19 @@ impl PlanSimulator<'_> {
         }
     }
 
-    /// Simulates one startup. Its progress is reported as a part of the overall search for repair
-    /// plans.
+    /// Simulates one startup. It reports that the work goes on, but no bytes, because the first
+    /// startup has read them.
     pub fn recover(
         &mut self,
         store: &Store,
         options: &RecoveryOptions,
     ) -> Result<RecoveryResult, SimulationError> {
-        let before = self.startup_count;
-        self.startup_count = before.saturating_add(1);
-        let progress = &mut *self.progress;
+        let progress = &mut |pass| (self.progress)(Progress { bytes: 0, ..pass });
         Ok(operations::recover(
             store,
             &options.for_trial(),
             false,
-            &mut |current| {
-                // The number of startups in the search is not known in advance, so the total
-                // assumes that one more follows this one.
-                let of = current.of.saturating_mul(before.saturating_add(2));
-                let bytes = current
-                    .of
-                    .saturating_mul(before)
-                    .saturating_add(current.bytes);
-                progress(Progress { bytes, of });
-            },
+            progress,
         )?)
     }
 
@@ -381,7 +369,7 @@ impl PlanSimulator<'_> {
 
     /// Returns the input files to search for losses. A file is left out only if it is in
     /// `skipped_files` and this startup does not affect it.
-    fn files_to_examine(
+    pub(super) fn files_to_examine(
         &self,
         found: &Store,
         recovery: &RecoveryResult,
@@ -426,7 +414,13 @@ impl PlanSimulator<'_> {
         }
         let found = with_folders_moved_back(self.original, repairs);
         let examined = self.files_to_examine(&found, recovery)?;
-        operations::losses(&examined, recovery, options, &mut drop, &mut |_| {})
+        operations::losses(
+            &examined,
+            recovery,
+            &options.for_trial(),
+            &mut drop,
+            &mut drop,
+        )
     }
 
     /// Simulates a crash directly after `recovery`, the startup under `plan`, and returns what the

@@ -131,7 +131,6 @@ impl PlanSearch<'_> {
                 time_ms: self.simulator.time_ms,
                 skipped_files: self.simulator.skipped_files.clone(),
                 progress: self.simulator.progress,
-                startup_count: self.simulator.startup_count,
                 finishing: Vec::new(),
                 committed_offsets: Default::default(),
             },

@@ -33,6 +33,16 @@ pub trait Salvager {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<ExportSummary, ReadError>;
 
+    /// Returns [`ExportSummary::rescued`] for an export of the lost messages, without making it.
+    fn count_rescued(
+        &self,
+        _store: &Store,
+        _started: &RecoveryResult,
+        _options: &RecoveryOptions,
+    ) -> Result<u64, ReadError> {
+        Ok(0)
+    }
+
     /// Passes every row that `search_messages` finds for `filter` to `line`, in the format of
     /// [`Self::export`]. A row that must not be sent again has the member `skip`.
     fn export_rows(

@@ -7,6 +7,8 @@
 
 use crate::effect::{ClaimSubject, Cure, Effect, FindingRole, Grade, When};
 use crate::harm::Harm;
+use std::collections::HashMap;
+use std::sync::LazyLock;
 
 /// Declares the ids together with [`FINDINGS`], so that no id can lack an effect.
 macro_rules! findings {
@@ -30,10 +32,16 @@ macro_rules! findings {
 /// Returns the position of a finding in the table, and its effect. The findings of a broker that
 /// another package implements have neither.
 pub fn find(id: &str) -> Option<(usize, Effect)> {
-    let rows = FINDINGS.iter();
-    let rows = rows.flat_map(|(effect, ids)| ids.iter().map(move |known| (*known, *effect)));
-    let (position, (_, effect)) = rows.enumerate().find(|(_, (known, _))| *known == id)?;
-    Some((position, effect))
+    // A store with many groups has a finding for each of their queues.
+    static BY_ID: LazyLock<HashMap<&str, (usize, Effect)>> = LazyLock::new(|| {
+        let rows = FINDINGS.iter();
+        let rows = rows.flat_map(|(effect, ids)| ids.iter().map(move |id| (*id, *effect)));
+        HashMap::from_iter(
+            rows.enumerate()
+                .map(|(position, (id, effect))| (id, (position, effect))),
+        )
+    });
+    BY_ID.get(id).copied()
 }
 
 /// Yields the ids of the findings that have `role`.
@@ -436,6 +444,12 @@ findings! {
         pub UNIT_TAGS = "unit-tags",
         pub DLEDGER_AHEAD = "dledger-ahead",
         pub CONSUMERS_STOP = "consumers-stop",
+    }
+    [Running, Altered, Measured, Repair] {
+        pub FIELD_DAMAGED = "field-damaged",
+    }
+    [Running, Altered, Measured, Precaution] {
+        pub TAG_IN_DOUBT = "tag-in-doubt",
     }
     [Running, BlockedConsumers, Measured, Repair] {
         pub ENTRIES_PAST_END = "entries-past-end" as FollowsLoss & OutlastsTruncation,

@@ -70,7 +70,7 @@ pub struct Loss {
     pub more: u64,
 }
 
-fn is_zero(count: &u64) -> bool {
+pub(super) fn is_zero(count: &u64) -> bool {
     *count == 0
 }
 

@@ -400,6 +400,10 @@ pub struct ExpectedPlanResult {
     pub lost_by_crash: u64,
     /// The number of lost messages that are too damaged for any plan to save.
     pub destroyed: u64,
+    /// The number of destroyed messages that an export takes from their intact delayed or
+    /// transactional original. It is counted only for the advised plan.
+    #[serde(default, skip_serializing_if = "super::losses::is_zero")]
+    pub rescued: u64,
     /// The side effects on applications. They are `None` if the plan needs a backup, or if an older
     /// storescope version saved the plan.
     #[serde(default)]

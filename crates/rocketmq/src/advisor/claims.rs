@@ -22,7 +22,11 @@ pub(super) fn claims(
     let store = startup.edited;
     let memory = &startup.started.memory;
     let memory = memory.downcast_ref::<BrokerStateAfterStartup>();
-    findings.extend(memory.and_then(|memory| offsets_without_log(memory, offsets)));
+    // Queue entries show that the log has had messages. A repair may have erased them.
+    let may_be_new_slave =
+        startup.started.outcome.counts.queue_entries_cut == 0 && startup.remedies.is_empty();
+    let of_slave = memory.filter(|_| may_be_new_slave);
+    findings.extend(of_slave.and_then(|memory| offsets_without_log(memory, offsets)));
     let log_end = check_log_end(startup, memory, role).unwrap_or_else(|finding| {
         findings.push(*finding);
         Checked::Unchecked

@@ -1,5 +1,6 @@
 //! Derives the side effects of a RocketMQ startup, and what the operator must do before it.
 
+use super::damaged_fields::DamagedFields;
 use super::deleted_topics::{UnservedMessages, possibly_deleted_queues};
 use super::witnesses::Witnesses;
 use super::{
@@ -130,7 +131,13 @@ fn total_losses(
         visit(loss);
     };
     let (store, recovery) = (startup.examined, startup.started);
-    let scan = visit_annotated_losses(store, recovery, options, count_and_visit, progress)?;
+    let scan = visit_annotated_losses(
+        store,
+        recovery,
+        &options.for_trial(),
+        count_and_visit,
+        progress,
+    )?;
     Ok((totals, scan))
 }
 
@@ -250,6 +257,8 @@ impl<'s> ImpactAnalysis<'s> {
         findings.extend(self.outliving_consumers(&findings));
         let past_end = self.entries_past_end(&findings)?;
         findings.extend(past_end.iter().map(|past_end| past_end.finding.clone()));
+        let fields = DamagedFields::find(self.startup, &self.settings)?;
+        findings.extend(fields.findings);
         let (mut resolved, findings): (Vec<_>, Vec<_>) =
             (findings.into_iter()).partition(|finding| self.is_resolved_by_master(finding));
         if !self.offsets_affect_delivery() {
@@ -308,9 +317,11 @@ impl<'s> ImpactAnalysis<'s> {
             findings,
             resolved,
             needs_finishing: past_end.is_some()
+                || fields.repair.is_some()
                 || is_master && lowered_offsets.is_some()
                 || kept_transactions.is_some(),
             finishing_repairs: (past_end.map(|past_end| past_end.repair).into_iter())
+                .chain(fields.repair)
                 .chain(lowered_offsets)
                 .chain(self.corrected_delay_offsets())
                 .chain(kept_transactions)

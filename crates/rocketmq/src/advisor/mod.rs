@@ -2,6 +2,7 @@
 //! cannot read afterwards.
 
 mod claims;
+mod damaged_fields;
 mod deleted_topics;
 mod fork;
 mod impact;
@@ -13,7 +14,7 @@ mod served;
 mod unaffected;
 mod witnesses;
 
-use super::analysis::losses::{self, QueueDefects};
+use super::analysis::losses::{self, LossQuery, QueueDefects};
 use super::consumer_offsets::tables::ConfigTables;
 use super::contents::inspect::settings_of;
 use super::contents::running::{BrokerStateAfterStartup, RunningBroker};
@@ -227,7 +228,7 @@ pub(super) struct LossScan {
 }
 
 /// Passes each lost message to `visit`, marked with whether consumers have already read it and
-/// whether another replica will send it again.
+/// whether another replica will send it again. In a trial, many messages may share a row.
 pub(super) fn visit_annotated_losses(
     original: &Store,
     recovery: &RecoveryResult,
@@ -276,12 +277,15 @@ pub(super) fn visit_annotated_losses(
             annotate(loss);
         }
     };
-    let can_refetch = fetching.is_some() && !options.has_equal_replicas;
+    let query = LossQuery {
+        can_refetch: fetching.is_some() && !options.has_equal_replicas,
+        only_counts: options.is_trial && faulted.is_none(),
+    };
     let defects = losses::scan_losses(
         original,
         recovery,
         &settings,
-        can_refetch,
+        query,
         &mut sort_out,
         progress,
     )?;

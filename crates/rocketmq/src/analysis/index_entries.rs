@@ -137,9 +137,19 @@ impl IndexEntries {
         let mut known = known.borrow_mut();
         let matched = known.of(self);
         let mut window = ReadWindow::growing(&*self.file);
+        let mut next_match = numbers.start;
         'entries: while let Some(number) = numbers.next() {
+            if next_match < number {
+                next_match = matched
+                    .range(number..)
+                    .next()
+                    .map_or(i64::MAX, |(at, _)| *at);
+            }
             let position = entry_at(self.slots, number);
-            let (entry, known_digest) = match matched.get(&number) {
+            let (entry, known_digest) = match (number == next_match)
+                .then(|| matched.get(&number))
+                .flatten()
+            {
                 Some((entry, digest)) => (Some(*entry), Some(*digest)),
                 None => (
                     decode_entry(window.bytes_at(position, usize_of(ENTRY))?),

@@ -65,7 +65,8 @@ pub(crate) fn count_lost_entries(
             |file: &RemainingIndexFile| *file.offsets.start() <= to && from <= *file.offsets.end();
         to >= first_added || remaining_files.iter().any(overlaps)
     };
-    let log = &broker.log;
+    let (log, log_end) = (&broker.log, broker.log.max_offset());
+    let is_contiguous = log.is_contiguous();
     let mut batch = DeletedIndexEntryBatch::default();
     for file in deleted_files {
         let entries = entries_of(broker, broker.disk.shared(file.file), file.entries)?;
@@ -76,14 +77,14 @@ pub(crate) fn count_lost_entries(
         // An entry is a loss only if its message is still in the log.
         let ranges = entries.ranges_to_read(|first, last, count| {
             let (from, to) = (first.phy_offset, last.phy_offset);
-            let is_in_log = log.is_contiguous() && log.is_written_at(from) && log.is_written_at(to);
-            if to < log.min_offset() || from >= log.max_offset() {
+            let is_in_log = is_contiguous && log.is_written_at(from) && log.is_written_at(to);
+            if to < log.min_offset() || from >= log_end {
                 RangeChoice::Skip
             } else if is_in_log && !may_remain(from, to) {
                 lost.add(1, store_time(first));
                 lost.add(count.saturating_sub(1), store_time(last));
                 RangeChoice::Skip
-            } else if !log.is_contiguous() || (is_in_log && from >= first_added) {
+            } else if !is_contiguous || (is_in_log && from >= first_added) {
                 RangeChoice::Read
             } else {
                 RangeChoice::Split
@@ -92,7 +93,7 @@ pub(crate) fn count_lost_entries(
         for range in ranges {
             entries.for_each_unmatched(broker.store, range, &added, |entry| {
                 match entry.phy_offset {
-                    at if !log.is_written_at(at) => {}
+                    at if at >= log_end && is_contiguous || !log.is_written_at(at) => {}
                     at if may_remain(at, at) => batch.add(entry.key_hash, at, store_time(entry)),
                     _ => lost.add(1, store_time(entry)),
                 }

@@ -13,7 +13,6 @@ use crate::startup::recover::ScannedFile;
 use storescope_bytes::decode::num::{distance, long_of, pos_of};
 use storescope_bytes::decode::{Cursor, java};
 use storescope_bytes::store::find::end_of_data;
-use storescope_bytes::store::stripes::RecordTotals as _;
 use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, StorePath};
 use storescope_model::Location;
 use storescope_model::result::outcome::{Amount, Ledger};

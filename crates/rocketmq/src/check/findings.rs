@@ -1,5 +1,6 @@
 //! Sorts the findings of a check, and links each to the recovery step that depends on it.
 
+use crate::analysis::losses::contradictions::{self, Contradiction};
 use crate::ids;
 use crate::rules;
 use storescope_model::facts;
@@ -11,8 +12,13 @@ use storescope_model::{Finding, Location, Outcome, Severity};
 
 /// Returns the findings of the check and of the recovery together, the most severe first. Those
 /// about harm that occurs only after startup are left out.
-pub(super) fn merge_findings(collector: FindingCollector, outcome: &Outcome) -> Vec<Finding> {
+pub(super) fn merge_findings(
+    collector: FindingCollector,
+    contradictions: &[Contradiction],
+    outcome: &Outcome,
+) -> Vec<Finding> {
     let mut findings = collector.finish();
+    findings.extend(contradictions::findings(contradictions));
     findings.extend(startup_blocking_file_finding(outcome));
     // The findings of the recovery are already linked, so they are appended after this call.
     link_to_recovery_steps(&mut findings, outcome);

@@ -256,14 +256,21 @@ impl LogChecker<'_, '_> {
             {
                 return walker.skip_damage().map(drop);
             }
-            RecordCheckResult::Message(request) => {
+            RecordCheckResult::Message(mut request) => {
+                let mut topic = request.topic(bytes);
+                let contradiction = self.context.contradiction_at(offset);
+                if let Some(right) = contradiction {
+                    (request.queue_id, request.queue_offset) = (right.queue.id, right.queue_offset);
+                    (request.commit_log_offset, topic) = (offset, right.queue.topic.clone().into());
+                }
                 let message = LogMessage {
                     path: &file.path,
                     position,
                     offset,
                     request: &request,
                     texts: bytes,
-                    topic: &request.topic(bytes),
+                    topic: &topic,
+                    is_contradicted: contradiction.is_some(),
                 };
                 self.check_intact_message(&message, invalid, file)?;
                 let len = message.size();

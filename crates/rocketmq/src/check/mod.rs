@@ -28,6 +28,7 @@ use super::rules;
 use super::startup::record::check_message::{BrokerCopyBufferSize, RecordCheckOptions};
 use super::startup::record::delay_levels::DelayLevels;
 use super::startup::record::dispatch_request::DispatchRequest;
+use crate::analysis::losses::contradictions::{self, Contradiction};
 use crate::ids;
 use index::IndexChecker;
 use storescope_bytes::store::{ReadError, Store, StorePath};
@@ -49,6 +50,9 @@ struct LogMessage<'m> {
     /// The bytes that the ranges of `request` refer to.
     texts: &'m [u8],
     topic: &'m str,
+    /// True if a finding says that a field is damaged. The queue and the offsets here are the right
+    /// ones, so that the same damage leads to no further finding.
+    is_contradicted: bool,
 }
 
 impl LogMessage<'_> {
@@ -78,12 +82,22 @@ struct CheckContext<'s> {
     /// True if there is no `abort` file. A crash then cannot explain an inconsistency, which must
     /// have existed while the broker ran.
     stopped_cleanly: bool,
+    /// The records with a damaged field that their queue entry proves, in log order.
+    contradictions: Vec<Contradiction>,
     progress: Progress,
     on_progress: &'s mut dyn FnMut(Progress),
     totals: CheckTotals,
 }
 
 impl CheckContext<'_> {
+    #[inline]
+    fn contradiction_at(&self, offset: i64) -> Option<&Contradiction> {
+        let index = self
+            .contradictions
+            .binary_search_by_key(&offset, |it| it.offset);
+        self.contradictions.get(index.ok()?)
+    }
+
     fn advance_progress(&mut self, bytes: u64) {
         self.progress.advance(bytes);
         (self.on_progress)(self.progress);
@@ -126,6 +140,7 @@ pub fn validate(
         delays: DelayLevels::parse_until_error(&settings.message_delay_level),
         settings,
         stopped_cleanly: store.get(&layout::abort_file()).is_none(),
+        contradictions: Vec::new(),
         progress: Progress {
             bytes: 0,
             of: bytes_to_check(store, &layout),
@@ -139,7 +154,7 @@ pub fn validate(
     Ok(CheckReport::new(
         &outcome.broker,
         context.totals,
-        findings::merge_findings(collector, outcome),
+        findings::merge_findings(collector, &context.contradictions, outcome),
         read_error,
     ))
 }
@@ -188,6 +203,10 @@ fn check_all_files(
     if context.settings.dledger_commit_log && layout::dledger_dir(context.store).is_none() {
         return Ok(());
     }
+    context.contradictions = contradictions::find(context.store)?;
+    context
+        .contradictions
+        .retain(|it| it.proven_field().is_some());
     let mut queues = QueueChecker::open(context, layout, collector)?;
     let mut index = IndexChecker::open(context, layout, collector)?;
     let last_message_end = log::check_log(context, layout, &mut queues, &mut index, collector)?;

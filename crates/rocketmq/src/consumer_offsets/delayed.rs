@@ -93,7 +93,7 @@ impl LogSearch for CopiesFrom {
         // A copy follows its delayed message in the log, and has the same unique key.
         let mut pending_keys: BTreeSet<Vec<u8>> = BTreeSet::new();
         let mut copies = None;
-        records::scan_log(store, RecordDetail::Fields, &mut |item| {
+        records::scan_log(store, RecordDetail::Staged, &mut |item| {
             let ScanItem::Record(record) = item else {
                 return Ok(());
             };

@@ -9,6 +9,7 @@ use super::resume::{is_below_minimum, is_reset_to_zero, message_span};
 use super::routes::{Routes, is_built_in_topic, missing_group_findings};
 use super::tables::{self, CommittedOffsets, ConfigTables};
 use super::{BrokerConfig, UNKNOWN_TIME, delayed};
+use crate::analysis::losses::contradictions::phantom_queues;
 use crate::contents::running::RunningBroker;
 use crate::format::auxiliary::AuxiliaryStore;
 use crate::format::{fastjson, layout, topics};
@@ -149,10 +150,8 @@ fn committed_offset_findings(
         );
     }
     if shows_topic_table(original) || is_config_lost(original, config.options) {
-        let (retired, live): (Vec<_>, Vec<_>) = offsets
-            .topics
-            .iter()
-            .cloned()
+        let (retired, live): (Vec<_>, Vec<_>) = real_queues(original, &offsets.topics)?
+            .into_iter()
             .partition(|queue| is_retired(history, queue));
         for (queues, is_history) in [(live, false), (retired, true)] {
             let routes = Routes {
@@ -402,6 +401,18 @@ fn report_missing_offsets(
             facts! { groups = count, group = Fact::group(first.as_str()), path = &place.file };
         findings.add_with_origin(id, Severity::Warning, place.clone(), facts, is_history);
     }
+}
+
+/// Leaves out the queues that only a damaged record names, so that no step adds them to a topic.
+fn real_queues(store: &Store, queues: &[QueueEnds]) -> Result<Vec<QueueEnds>, ReadError> {
+    let mut queues = queues.to_vec();
+    let is_new = |it: &QueueEnds| lacks_queue(store, &format!("{}/{}", it.topic, it.queue_id));
+    if queues.iter().any(|it| it.max_offset > 0 && is_new(it)) {
+        for phantom in phantom_queues(store)? {
+            queues.retain(|it| (&it.topic, it.queue_id) != (&phantom.topic, phantom.id));
+        }
+    }
+    Ok(queues)
 }
 
 /// Reports unconsumed messages in queues that consumers do not read, because the topic's

@@ -279,13 +279,13 @@ enum StoreTimeOrder {
 fn store_time_order(store: &Store, start: i64) -> Result<StoreTimeOrder, ReadError> {
     let mut previous_ms = None;
     let mut steps_back = false;
-    records::scan_log_from(store, start, RecordDetail::Fields, &mut |item| {
+    records::scan_log_from(store, start, RecordDetail::Runs, &mut |item| {
         let times = match item {
             ScanItem::Record(record) => trusted_store_time(&record).map(|time| (time, time)),
-            ScanItem::Run { totals, skip } => {
+            ScanItem::Run { run, skip } => {
                 // Store times never fall within a run.
                 *skip = true;
-                Some((totals.first_store_ms, totals.last_store_ms))
+                Some((run.totals.first_store_ms, run.totals.last_store_ms))
             }
             ScanItem::Corrupt(_) => None,
         };

@@ -32,15 +32,30 @@ pub fn is_deferred_delivery_topic(topic: &str) -> bool {
 /// Returns true for a system topic that only the broker reads, including those that hold delayed,
 /// scheduled and half messages.
 pub fn is_internal(topic: &str) -> bool {
-    [SCHEDULE, SELF_TEST, "OFFSET_MOVED_EVENT", GIVEN_UP].contains(&topic)
-        || topic.starts_with("rmq_sys_")
-        || topic.starts_with("RMQ_SYS_")
+    has_internal_name(topic.as_bytes())
+}
+
+#[inline]
+fn has_internal_name(topic: &[u8]) -> bool {
+    [SCHEDULE, SELF_TEST, "OFFSET_MOVED_EVENT", GIVEN_UP]
+        .iter()
+        .any(|name| name.as_bytes() == topic)
+        || topic.starts_with(b"rmq_sys_")
+        || topic.starts_with(b"RMQ_SYS_")
 }
 
 /// Returns true for a retry or dead-letter topic, which holds copies of messages that a consumer
 /// rejected.
 pub fn is_retry_or_dead_letter(topic: &str) -> bool {
     topic.starts_with(RETRY_PREFIX) || topic.starts_with(DEAD_LETTER_PREFIX)
+}
+
+/// Returns true for a topic to which producers send, so neither an internal nor a retry topic.
+#[inline]
+pub(crate) fn is_producers_topic(topic: &[u8]) -> bool {
+    !has_internal_name(topic)
+        && !topic.starts_with(RETRY_PREFIX.as_bytes())
+        && !topic.starts_with(DEAD_LETTER_PREFIX.as_bytes())
 }
 
 /// Parses the body of a record in the transaction topic [`OP`]: the queue offsets of half messages

@@ -7,6 +7,7 @@ use super::{
     DelayedOrHalfMessage, LAST_CHECK, NO_DUE_TIME, QueueReader, TRANSACTION_QUEUE,
     read_transaction_check_offsets,
 };
+use crate::analysis::losses::DETAILED_LOSSES;
 use crate::analysis::losses::loss_of_record;
 use crate::contents::running::RunningBroker;
 use crate::format::layout::{self, QueueKey};
@@ -18,6 +19,7 @@ use crate::release::Release;
 use crate::startup::metadata::{config, config_in_rocksdb};
 use foldhash::fast::FixedState;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use storescope_bytes::decode::num::usize_of;
 use storescope_bytes::store::{ReadError, Store};
 use storescope_model::broker::RecoveryResult;
 use storescope_model::facts;
@@ -28,15 +30,14 @@ use storescope_model::{Fact, Finding, Scope, Severity};
 /// a younger one again in each round.
 const MAX_HALF_AGE_MS: i64 = 60 * 60_000;
 
-/// The keys of this many lost messages are kept. The others count as unidentified.
-const MAX_LOST_KEYS: usize = 100_000;
-
 /// The lost messages, any of which can be the record that handled another.
 #[derive(Default)]
 pub(crate) struct LostRecords {
     /// Each queue that loses messages, by its topic and id.
     queues: HashMap<String, HashMap<i32, QueueLosses, FixedState>, FixedState>,
+    /// The keys among the first [`DETAILED_LOSSES`]. Later ones count as unidentified.
     recent_keys: HashSet<Vec<u8>, FixedState>,
+    rows: u64,
     /// True if the log itself loses a half message, and so perhaps the decision on another.
     lacks_half_records: bool,
 }
@@ -55,12 +56,13 @@ impl LostRecords {
         self.lacks_half_records |= loss.topic == topics::HALF && loss.fate != LossFate::Unreachable;
         let unidentified = match &loss.uniq_key {
             _ if loss.physical_offset.is_some_and(|it| it < recent_from) => 0,
-            Some(key) if self.recent_keys.len() < MAX_LOST_KEYS => {
+            Some(key) if self.rows < DETAILED_LOSSES => {
                 self.recent_keys.insert(key.clone().into_bytes());
                 0
             }
-            _ => 1,
+            _ => usize_of(loss.messages()),
         };
+        self.rows = self.rows.saturating_add(1);
         let offset = Some(loss.slot.offset());
         self.add_to_queue(&loss.topic, loss.slot.queue_number(), unidentified, offset);
     }
@@ -200,7 +202,7 @@ type HalfPlace = (i64, i64);
 
 fn places_of_halves(store: &Store) -> Result<BTreeSet<HalfPlace>, ReadError> {
     let mut places = BTreeSet::new();
-    records::scan_log(store, RecordDetail::Fields, &mut |item| {
+    records::scan_log(store, RecordDetail::Staged, &mut |item| {
         if let ScanItem::Record(record) = item
             && record.topic == Some(topics::HALF.as_bytes())
         {

@@ -11,8 +11,8 @@
 use super::filler::{self, Filler};
 use super::neighbours::{CommittedTransactions, LostMessagesWithoutLogOffset};
 use super::record::{self, QueueFields};
-use super::{create_padded_file, missing_file_offsets};
-use crate::analysis::losses;
+use super::{correct_fields, create_padded_file, missing_file_offsets};
+use crate::analysis::losses::contradictions::{self, Damage};
 use crate::format::message::{self, BLANK_MAGIC, MessageVersion};
 use crate::format::{layout, topics};
 use crate::ids;
@@ -20,8 +20,7 @@ use crate::records::{self, Record, RecordDetail, ScanItem};
 use std::collections::BTreeMap;
 use std::ops::Range;
 use storescope_bytes::decode::num::{long_len, long_of, pos_of, usize_of};
-use storescope_bytes::store::{ReadError, ReadWindow, Store, StorePath, read_at_most, read_range};
-use storescope_model::Location;
+use storescope_bytes::store::{ReadError, ReadWindow, Store, StorePath, read_at_most};
 use storescope_model::edit::{self, Edit};
 use storescope_model::result::losses::{Loss, LossEvidence};
 use storescope_model::result::plan::Repair;
@@ -112,7 +111,10 @@ pub(super) fn restore_or_fill_damaged_ranges(
             .patch_range(losses_in_range)
             .map_err(|error| error.in_file(damage.file.as_str()))?;
     }
-    let corrections = correct_misplaced_records(&gapless_store, with_property_crc)?;
+    // Rebuilding the queues would put these messages in the wrong place.
+    let mut misplaced = contradictions::find(&gapless_store)?;
+    misplaced.retain(|it| matches!(it.damage, Damage::Header { .. }));
+    let corrections = correct_fields(&gapless_store, &misplaced, with_property_crc)?;
     repair.edits.extend(corrections);
     Ok(repair)
 }
@@ -176,39 +178,6 @@ fn survey_log<'l>(
     })
 }
 
-/// Returns the edits that correct intact messages that store a wrong queue or queue offset. Without
-/// the edits, rebuilding the queues would put these messages in the wrong place.
-fn correct_misplaced_records(
-    store: &Store,
-    with_property_crc: bool,
-) -> Result<Vec<Edit>, ReadError> {
-    let mut edits = Vec::new();
-    for message in losses::misplaced(store)? {
-        let Location {
-            file: path,
-            offset,
-            length,
-            ..
-        } = &message.place;
-        let Some(file) = store.get(path) else {
-            continue;
-        };
-        let stored = read_range(file.as_ref(), *offset..offset.saturating_add(*length))
-            .map_err(|error| error.in_file(path.as_str()))?;
-        let queue = QueueFields {
-            topic: &message.queue.topic,
-            id: message.queue.id,
-            offset: message.queue_offset,
-        };
-        let corrected =
-            record::restore_with_queue_fields(&stored, message.offset, queue, with_property_crc);
-        if let Some(corrected) = corrected {
-            edits.extend(Edit::write_over(path, *offset, &stored, &corrected));
-        }
-    }
-    Ok(edits)
-}
-
 /// Returns the edits that create the log files missing between others, filled with zeros.
 fn create_missing_files(store: &Store) -> Result<Vec<Edit>, ReadError> {
     let files = records::commit_log_files(store);
@@ -267,9 +236,9 @@ fn find_damaged_ranges(
                     visit(&record);
                 }
             }
-            ScanItem::Run { totals, skip } if skips_runs => {
+            ScanItem::Run { run, skip } if skips_runs => {
                 *skip = true;
-                collector.add_intact(Some(totals.last_store_ms));
+                collector.add_intact(Some(run.totals.last_store_ms));
             }
             ScanItem::Run { .. } => {}
             ScanItem::Corrupt(range) => collector.add_damage(range, RecordCondition::DESTROYED),

@@ -7,7 +7,7 @@ use crate::ids;
 use crate::release::SupportedRelease;
 use crate::startup::metadata::config;
 use crate::startup::metadata::config_in_rocksdb::has_metadata_database;
-use std::ops::Range;
+use std::collections::HashMap;
 use storescope_bytes::store::{ReadError, Store};
 use storescope_model::edit::Edit;
 use storescope_model::result::plan::Repair;
@@ -65,38 +65,38 @@ pub(crate) fn lower_committed_offsets(
     let is_right = |text: &String| {
         fastjson::parse(text).is_ok_and(|json| parse_committed_offsets(&json) == expected)
     };
-    let lowered = excesses.iter().try_fold(text, lower).filter(is_right);
+    let lowered = lower(&text, &excesses).filter(is_right);
     Ok(lowered.map(|text| {
         let edit = Edit::create(path, text.into_bytes());
         Repair::new(ids::REPAIR_OFFSETS_LOWERED, vec![edit])
     }))
 }
 
-fn lower(mut text: String, excess: &Excess<'_>) -> Option<String> {
-    text.replace_range(find_offset(&text, excess)?, &excess.resume.to_string());
-    Some(text)
-}
-
-/// Finds the number in `"offsetTable":{…"TOPIC@GROUP":{…QUEUE:NUMBER…}…}`. The queue id may be
-/// quoted.
-fn find_offset(text: &str, excess: &Excess<'_>) -> Option<Range<usize>> {
-    let after = |from: usize, pattern: &str| {
-        let found = text.get(from..)?.find(pattern)?;
-        from.checked_add(found)?.checked_add(pattern.len())
-    };
-    let table = after(0, "\"offsetTable\"")?;
-    let key = after(table, &format!("\"{}@{}\"", excess.topic, excess.group))?;
-    let mut start = after(key, "{")?;
-    let entries = text.get(start..after(start, "}")?.checked_sub(1)?)?;
-    for entry in entries.split(',') {
-        let (id, number) = entry.split_once(':')?;
-        if id.trim().trim_matches('"').parse() == Ok(excess.queue_id) {
-            let start = after(start, ":")?;
-            return Some(start..start.checked_add(number.trim_end().len())?);
+/// Replaces the numbers in `"offsetTable":{…"TOPIC@GROUP":{…QUEUE:NUMBER…}…}`, in one pass. A
+/// queue id may be quoted. Returns `None` if the table lacks one of the `excesses`.
+fn lower(text: &str, excesses: &[Excess<'_>]) -> Option<String> {
+    let key = |it: &Excess<'_>| (format!("{}@{}", it.topic, it.group), it.queue_id);
+    let mut pending = HashMap::<_, _>::from_iter(excesses.iter().map(|it| (key(it), it.resume)));
+    let (before, table) = text.split_at_checked(text.find("\"offsetTable\"")?)?;
+    let mut lowered = before.to_owned();
+    for row in table.split_inclusive('}') {
+        let (name, entries) =
+            row.split_at_checked(row.rfind('{').map_or(row.len(), |at| at.saturating_add(1)))?;
+        lowered.push_str(name);
+        let name = name.rsplit('"').nth(1).unwrap_or_default();
+        for entry in entries.split_inclusive(',') {
+            let replaced = entry.split_once(':').and_then(|(id, number)| {
+                let queue_id = id.trim().trim_matches('"').parse().ok()?;
+                let resume = pending.remove(&(name.to_owned(), queue_id))?;
+                let rest = number
+                    .trim_start()
+                    .trim_start_matches(|it: char| it.is_ascii_digit());
+                Some(format!("{id}:{resume}{rest}"))
+            });
+            lowered.push_str(replaced.as_deref().unwrap_or(entry));
         }
-        start = start.checked_add(entry.len())?.checked_add(1)?;
     }
-    None
+    pending.is_empty().then_some(lowered)
 }
 
 #[cfg(test)]
@@ -117,7 +117,7 @@ mod tests {
             queue_id,
             resume: 7,
         };
-        assert_eq!(lower(file(120), &excess(1)), Some(file(7)));
-        assert_eq!(lower(file(120), &excess(2)), None);
+        assert_eq!(lower(&file(120), &[excess(1)]), Some(file(7)));
+        assert_eq!(lower(&file(120), &[excess(2)]), None);
     }
 }

@@ -78,12 +78,19 @@ pub(super) fn queues_absent_from_log(
         of_topic.insert(queue.id, queue);
     }
     if !idle.is_empty() {
-        records::scan_log(store, RecordDetail::Fields, &mut |item| {
-            if let ScanItem::Record(record) = item
-                && record.belongs_in_queue()
-                && let Some(of_topic) = record.topic.and_then(|topic| idle.get_mut(topic))
-            {
-                of_topic.remove(&record.stored.queue_id);
+        let mut remove = |topic: &[u8], id| idle.get_mut(topic)?.remove(&id);
+        records::scan_log(store, RecordDetail::Runs, &mut |item| {
+            match item {
+                ScanItem::Record(record) if record.belongs_in_queue() => {
+                    remove(record.topic.unwrap_or_default(), record.stored.queue_id);
+                }
+                ScanItem::Run { run, skip } => {
+                    *skip = true;
+                    for queue in &run.totals.queues {
+                        remove(&queue.topic, queue.id);
+                    }
+                }
+                ScanItem::Record(_) | ScanItem::Corrupt(_) => {}
             }
             Ok(())
         })?;

@@ -8,6 +8,7 @@
 mod bridge;
 mod checkpoint;
 mod committed_offsets;
+mod damaged_fields;
 mod dledger;
 mod entries_past_end;
 mod filler;
@@ -25,6 +26,7 @@ mod unattended;
 pub(crate) use bridge::BRIDGE;
 pub(crate) use checkpoint::move_checkpoint_back;
 pub(crate) use committed_offsets::lower_committed_offsets;
+pub(crate) use damaged_fields::correct_fields;
 pub(crate) use entries_past_end::EntriesPastEnd;
 pub(crate) use kept_queues::keep_irreplaceable_queues;
 pub use required::required_repair;
@@ -129,9 +131,9 @@ fn commit_log_repair(
 ) -> Result<Option<Repair>, ReadError> {
     let role = replication::replication_role(store, options, settings);
     if role == ReplicationRole::Follower {
-        // A follower fetches the truncated messages again from its master.
+        // A follower fetches the truncated messages again, unless its master has the same damage.
         let repair = refetch::truncate_at_first_damage(store, lost);
-        return Ok((!repair.edits.is_empty()).then_some(repair));
+        return Ok((!repair.edits.is_empty() && !options.has_equal_replicas).then_some(repair));
     }
     // Since 5.1.0, one transaction op record can list several half messages.
     let offsets_per_op = if release.is_since("5.1.0") {

@@ -52,6 +52,15 @@ impl Salvager for RocketMqSalvager {
         export::export(store, started, options, selection, line, progress)
     }
 
+    fn count_rescued(
+        &self,
+        store: &Store,
+        started: &RecoveryResult,
+        options: &RecoveryOptions,
+    ) -> Result<u64, ReadError> {
+        export::count_rescued(store, started, options)
+    }
+
     fn export_rows(
         &self,
         contents: BrowseContext<'_>,

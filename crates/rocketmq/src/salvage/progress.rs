@@ -25,8 +25,12 @@ impl<'p> ProgressMeter<'p> {
     }
 
     pub fn add(&mut self, record: &Record<'_>) {
-        self.state.bytes = self.state.bytes.saturating_add(record.place.length);
-        if self.state.bytes % Self::STEP_BYTES < record.place.length {
+        self.add_bytes(record.place.length);
+    }
+
+    pub fn add_bytes(&mut self, bytes: u64) {
+        self.state.bytes = self.state.bytes.saturating_add(bytes);
+        if self.state.bytes % Self::STEP_BYTES < bytes {
             (self.report)(self.state);
         }
     }

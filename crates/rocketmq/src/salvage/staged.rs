@@ -71,17 +71,27 @@ impl StagedMessages {
             scanner.add_destroyed(overwritten);
         }
         let mut meter = ProgressMeter::new(store, progress);
-        records::scan_log(store, RecordDetail::Fields, &mut |item| {
+        let mut ahead = truncation;
+        let mut add = |scanner: &mut StagedMessageScanner, record: &Record<'_>| {
+            if let Some(truncation) = ahead.take_if(|it| it.survivors_from <= record.offset) {
+                scanner.forget_halves_after_restart(truncation);
+            }
+            scanner.add_record(store, record)
+        };
+        records::scan_log(store, RecordDetail::Runs, &mut |item| {
             if let Some(range) = item.destroyed_range() {
                 scanner.add_destroyed(range);
             } else if let ScanItem::Record(record) = item {
                 meter.add(&record);
-                if let Some(truncation) = truncation
-                    && truncation.survivors_from == record.offset
-                {
-                    scanner.forget_halves_after_restart(truncation);
-                }
-                scanner.add_record(store, &record)?;
+                add(&mut scanner, &record)?;
+            } else if let ScanItem::Run { run, skip } = item
+                && let Some(staged) = run.totals.staged.bytes()
+            {
+                *skip = true;
+                meter.add_bytes(run.totals.record_bytes());
+                let last_write_ms = &mut scanner.result.last_write_ms;
+                *last_write_ms = run.totals.last_store_ms.max(*last_write_ms);
+                (run.staged_records(&staged)).try_for_each(|record| add(&mut scanner, &record))?;
             }
             Ok(())
         })?;

@@ -496,7 +496,7 @@ impl LogSearch for DeliveredCopies {
 
     fn scan(&self, store: &Store) -> Result<FoundCopies, ReadError> {
         let mut found = FoundCopies::default();
-        records::scan_log_from(store, self.scan_start, RecordDetail::Fields, &mut |item| {
+        records::scan_log_from(store, self.scan_start, RecordDetail::Staged, &mut |item| {
             found.destroyed.extend(item.destroyed_range());
             if let ScanItem::Record(record) = item
                 && let Some(key) =

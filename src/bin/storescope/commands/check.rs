@@ -61,6 +61,7 @@ impl CheckArgs {
 
 /// Checks the store and prints the findings together with the advice.
 fn print_findings(args: &CommonArgs, analysis: Analysis) -> ExitCode {
+    analysis.expect_check();
     quick::show_for_store(args, &analysis);
     let result = with_read_progress(|progress| {
         let report = analysis.check(progress)?;

@@ -45,7 +45,7 @@ pub struct Limits {
 }
 
 impl Default for Limits {
-    /// The defaults allow for large stores: the names of a hundred thousand queues take 100 MiB of
+    /// The defaults allow for large stores: the names of a million files take 400 MiB of
     /// memory, and ten thousand preallocated queue files decompress to 56 GiB.
     fn default() -> Self {
         Self {
@@ -362,12 +362,13 @@ impl ArchiveListing {
     /// Counts the overhead of one archive entry plus `bytes` against the memory limit, and fails if
     /// the limit is exceeded.
     fn charge_memory(&mut self, bytes: usize) -> Result<(), ArchiveError> {
-        // The estimated memory per entry: its path is stored in several lists, and the recovery
-        // result has a row for each file.
-        const ENTRY_BYTES: u64 = 2048;
+        // An entry of a tar file is charged twice, for its header and for its path. The limit
+        // therefore allows as many files as a directory may have.
+        const ENTRY_BYTES: u64 = 160;
         let more = u64_of(bytes).saturating_add(ENTRY_BYTES);
         self.memory_bytes = self.memory_bytes.saturating_add(more);
         if self.memory_bytes > self.limits.held {
+            (self.store.check_entry_limits()).map_err(ArchiveError::Unreadable)?;
             return Err(ArchiveError::TooMuchToHold {
                 limit: self.limits.held,
             });

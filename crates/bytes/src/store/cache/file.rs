@@ -6,9 +6,10 @@ use super::tail::{self, TrailingZerosTracker};
 use super::{MemoryBudget, SharedCacheState};
 use crate::decode::num::u64_of;
 use crate::store::find::end_of_data;
-use crate::store::stripes::{RecordTotals, ScanTask, StripeResults, TotalsKind};
-use crate::store::{ReadAt, ReadError};
+use crate::store::stripes::{ScanTask, StripeResults};
+use crate::store::{FileMemo, ReadAt, ReadError};
 use std::cell::{Cell, OnceCell, RefCell};
+use std::ops::Range;
 use std::rc::{Rc, Weak};
 
 /// The minimum length of a preallocated file's unused end for the cache to assume that it is zeros.
@@ -34,6 +35,7 @@ pub(super) struct CachedFile {
     shared: Rc<SharedCacheState>,
     extents: RefCell<CachedExtents>,
     scans: ScanRecordings,
+    memo: FileMemo,
     /// Whether the file's data fits in the cache's memory budget. It is `None` until the first scan
     /// of the file.
     is_fully_cacheable: Cell<Option<bool>>,
@@ -47,6 +49,7 @@ impl CachedFile {
         Rc::new_cyclic(|this| Self {
             inner,
             tail: TrailingZerosTracker::default(),
+            memo: FileMemo::new(shared.scans.clone()),
             shared,
             extents: RefCell::default(),
             scans: ScanRecordings::default(),
@@ -137,8 +140,8 @@ impl ReadAt for CachedFile {
         Some(self.scans.replay_or_scan(source, task, &self.shared.scans))
     }
 
-    fn cached_totals_at(&self, offset: u64, kind: &TotalsKind) -> Option<Rc<dyn RecordTotals>> {
-        self.scans.totals_at(offset, kind, &self.shared.scans)
+    fn memo(&self, _: &Range<u64>) -> Option<&FileMemo> {
+        Some(&self.memo)
     }
 
     fn data_from(&self, offset: u64) -> Option<u64> {

@@ -8,20 +8,20 @@
 //! | module | what it keeps |
 //! |---|---|
 //! | `extents` | ranges of zeros, the bytes of files whose data fits in memory, and a few bytes of larger files |
-//! | `scan_memory` | the output of scans, within a budget |
 //! | `scans` | which records earlier scans have validated |
 //! | `tail` | where the unused space at the end of a preallocated file starts |
 //! | `file` | the wrapper that puts all of these in front of a file |
 
 mod extents;
 mod file;
-mod scan_memory;
 mod scans;
 mod tail;
 
+pub use super::scan_memory::MemoryBudget;
+
+use super::scan_memory::ScanMemory;
 use super::{Store, StorePath, TEMP_FILE};
 use file::CachedFile;
-use scan_memory::ScanMemory;
 use std::cell::Cell;
 use std::rc::Rc;
 
@@ -40,31 +40,6 @@ const SCAN_CAPACITY_BYTES: u64 = if TEMP_FILE.is_some() {
 } else {
     128 << 20
 };
-
-/// The remaining cache memory, in bytes, that the files of one store share. Nothing is evicted:
-/// every recovery reads the files in the same order, so eviction would drop each byte before its
-/// next use.
-pub struct MemoryBudget(Cell<u64>);
-
-impl MemoryBudget {
-    pub fn new(bytes: u64) -> Self {
-        Self(Cell::new(bytes))
-    }
-
-    /// Takes `bytes` from the budget. Returns false, and takes nothing, if less is left.
-    pub fn try_reserve_bytes(&self, bytes: u64) -> bool {
-        let left = self.0.get().checked_sub(bytes);
-        left.inspect(|left| self.0.set(*left)).is_some()
-    }
-
-    fn release_bytes(&self, bytes: u64) {
-        self.0.update(|left| left.saturating_add(bytes));
-    }
-
-    fn reduce_to(&self, bytes: u64) {
-        self.0.update(|left| left.min(bytes));
-    }
-}
 
 struct SharedCacheState {
     data_budget: MemoryBudget,

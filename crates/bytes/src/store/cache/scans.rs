@@ -4,14 +4,11 @@
 //! A recording is a map from file positions to the next result. A scan that starts anywhere replays
 //! what is recorded there, and reads only the ranges that no earlier scan has reached.
 
-use super::scan_memory::{RecordedNotes, ScanMemory};
 use crate::decode::num::usize_of;
 use crate::store::ReadAt;
-use crate::store::stripes::{
-    AddUpRecords, RecordTotals, ScanBuffer, ScanTask, StripeResults, StripeScanState, TotalsKind,
-    VerifiedRecordRange,
-};
-use std::cell::{OnceCell, RefCell};
+use crate::store::scan_memory::{RecordedNotes, ScanMemory};
+use crate::store::stripes::{ScanTask, StripeResults, StripeScanState, VerifiedRecordRange};
+use std::cell::RefCell;
 use std::collections::{BTreeMap, HashMap};
 use std::ops::{Bound, Range};
 use std::rc::Rc;
@@ -22,10 +19,7 @@ struct RecordedResult {
     /// it and `records`.
     from: u64,
     records: Range<u64>,
-    /// `None` if there was room only for the totals, with which most later scans pass the records.
-    notes: Option<RecordedNotes>,
-    /// Computed from the notes on first use, or at once if the notes are not kept in memory.
-    totals: OnceCell<Option<Rc<dyn RecordTotals>>>,
+    notes: RecordedNotes,
 }
 
 /// The recorded results of one scanner.
@@ -34,49 +28,39 @@ struct ScanRecording {
     by_end: BTreeMap<u64, RecordedResult>,
     /// The end of the furthest result, whether it was kept or not.
     scanned_to: u64,
-    /// Set once a caller has asked for totals.
-    add_up: Option<AddUpRecords>,
+    is_rarely_replayed: bool,
 }
 
 impl ScanRecording {
-    fn first_ending_after(&self, offset: u64) -> Option<&RecordedResult> {
-        let mut later = self
-            .by_end
-            .range((Bound::Excluded(offset), Bound::Unbounded));
-        later.next().map(|(_, result)| result)
-    }
-
     /// Returns the result that a scan gets next when it has reached `offset`.
     fn next_from(&self, offset: u64) -> Option<&RecordedResult> {
-        self.first_ending_after(offset)
-            .filter(|result| result.from <= offset)
+        let later = (Bound::Excluded(offset), Bound::Unbounded);
+        let (_, result) = self.by_end.range(later).next()?;
+        (result.from <= offset).then_some(result)
     }
 
     /// Records the result of a scan that had reached `from`, if `memory` has room for it.
     fn insert(&mut self, from: u64, result: &VerifiedRecordRange, memory: &ScanMemory) {
-        // A file that is scanned a second time may well be scanned a third time.
-        if from < self.scanned_to {
+        // A range that is scanned a second time may well be scanned a third time.
+        let is_repeated = from < self.scanned_to;
+        if is_repeated {
             memory.set_keeps_overflow(true);
         }
         self.scanned_to = self.scanned_to.max(result.stop);
-        let notes = memory.keep(&result.notes);
-        // Getting the notes back would cost more than adding them up now.
-        let totals = match self.add_up {
-            Some(add_up) if notes.as_ref().is_none_or(RecordedNotes::is_spilled) => {
-                OnceCell::from(memory.keep_totals(add_up, || Some(&result.notes)))
-            }
-            _ => OnceCell::new(),
+        let notes = if self.is_rarely_replayed && !is_repeated {
+            memory.keep_if_spare(&result.notes)
+        } else {
+            memory.keep(&result.notes)
         };
-        if notes.is_none() && totals.get().is_none_or(Option::is_none) {
-            return;
+        if let Some(notes) = notes {
+            let records = result.start..result.stop;
+            let recorded = RecordedResult {
+                from,
+                records,
+                notes,
+            };
+            self.by_end.insert(result.stop, recorded);
         }
-        let recorded = RecordedResult {
-            from,
-            records: result.start..result.stop,
-            notes,
-            totals,
-        };
-        self.by_end.insert(result.stop, recorded);
     }
 }
 
@@ -110,12 +94,14 @@ impl ScanRecordings {
     ) -> StripeResults {
         let range = (!task.look.has_independent_records()).then(|| task.part.clone());
         let key = (task.look.serialize_for_worker(), range);
+        let recording = self.0.borrow_mut().entry(key).or_default().clone();
+        recording.borrow_mut().is_rarely_replayed = task.look.is_rarely_replayed();
         let mut replay = ScanReplay {
             source,
             at: task.part.start,
             task,
             memory: memory.clone(),
-            recording: self.0.borrow_mut().entry(key).or_default().clone(),
+            recording,
             live: None,
         };
         // Callers start scans early so that they run in the background, so do not wait for the
@@ -124,27 +110,6 @@ impl ScanRecordings {
             replay.live = Some(replay.start_scan());
         }
         Box::new(replay)
-    }
-
-    /// Returns the totals of the recorded range that starts at `offset`. There are none once their
-    /// share of `memory` is used up.
-    pub(crate) fn totals_at(
-        &self,
-        offset: u64,
-        kind: &TotalsKind,
-        memory: &ScanMemory,
-    ) -> Option<Rc<dyn RecordTotals>> {
-        let recordings = self.0.borrow();
-        let (_, recording) = recordings
-            .iter()
-            .find(|((scanner, _), _)| scanner == kind.scanner)?;
-        let mut recording = recording.borrow_mut();
-        recording.add_up = Some(kind.add_up);
-        let result = recording
-            .first_ending_after(offset)
-            .filter(|result| result.records.start == offset)?;
-        let add_up = || memory.keep_totals(kind.add_up, || result.notes.as_ref()?.to_vec());
-        result.totals.get_or_init(add_up).clone()
     }
 }
 
@@ -192,34 +157,11 @@ impl ScanReplay {
     fn next_recorded(&self) -> Option<VerifiedRecordRange> {
         let recording = self.recording.borrow();
         let result = recording.next_from(self.at)?;
-        let notes = match &result.notes {
-            Some(notes) => notes.to_vec()?,
-            None => self.scan_again(&result.records)?,
-        };
         Some(VerifiedRecordRange {
             start: result.records.start,
             stop: result.records.end,
-            notes,
+            notes: result.notes.to_vec()?,
         })
-    }
-
-    /// Returns the notes of verified records. A parallel scan would read far beyond them, although
-    /// the caller usually passes the following records by their totals.
-    fn scan_again(&self, records: &Range<u64>) -> Option<Vec<u8>> {
-        let (ScanSource::Host(file, _) | ScanSource::Memory(file)) = &self.source;
-        let mut bytes = vec![0; usize_of(records.end.saturating_sub(records.start))];
-        // After a read error, the caller scans the file instead, which reports the error.
-        if file.read_exact_at(records.start, &mut bytes).is_err() {
-            return None;
-        }
-        let buffer = ScanBuffer {
-            bytes: &bytes,
-            left: file.size().saturating_sub(records.start),
-            until: bytes.len(),
-        };
-        let mut notes = Vec::new();
-        let progress = self.task.look.scan_records(buffer, &mut notes);
-        (progress.good == bytes.len()).then_some(notes)
     }
 
     fn scan_and_record_next(&mut self) -> Option<VerifiedRecordRange> {
@@ -311,72 +253,6 @@ fn scan_on_this_thread(file: Rc<dyn ReadAt>, task: ScanTask) -> StripeResults {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::store::stripes::ScanProgress;
-
-    /// Accepts every byte as a record, and copies it as its notes.
-    struct CopyingScanner;
-
-    impl crate::store::stripes::RecordScanner for CopyingScanner {
-        fn find_first_record(&self, _: &[u8], _: u64) -> Option<usize> {
-            Some(0)
-        }
-
-        fn scan_records(&self, buffer: ScanBuffer<'_>, notes: &mut Vec<u8>) -> ScanProgress {
-            let good = buffer.bytes.len().min(buffer.until);
-            notes.extend(&buffer.bytes[..good]);
-            let needs = (good < buffer.until).then_some(1);
-            ScanProgress { good, needs }
-        }
-
-        fn serialize_for_worker(&self) -> String {
-            LENGTHS.scanner.to_owned()
-        }
-
-        fn has_independent_records(&self) -> bool {
-            true
-        }
-    }
-
-    struct Length(u64);
-
-    impl RecordTotals for Length {
-        fn record_bytes(&self) -> u64 {
-            self.0
-        }
-
-        fn memory_bytes(&self) -> u64 {
-            8
-        }
-    }
-
-    const LENGTHS: TotalsKind = TotalsKind {
-        scanner: "copy",
-        add_up: |notes| Some(Rc::new(Length(notes.len() as u64))),
-    };
-
-    #[test]
-    fn totals_outlast_notes_that_do_not_fit() {
-        let bytes: Vec<u8> = (0..4u32 << 20).map(|at| (at % 251) as u8).collect();
-        let file = Rc::new(bytes.clone());
-        let (recordings, memory) = (ScanRecordings::default(), Rc::new(ScanMemory::new(0, None)));
-        let scan = || {
-            let task = ScanTask {
-                part: 0..file.size(),
-                look: std::sync::Arc::new(CopyingScanner),
-            };
-            recordings.replay_or_scan(ScanSource::Memory(file.clone()), task, &memory)
-        };
-        let first = scan();
-        assert!(recordings.totals_at(0, &LENGTHS, &memory).is_none());
-        let first: Vec<_> = first.collect();
-        assert!(first.len() > 1);
-        for result in &first {
-            let totals = recordings.totals_at(result.start, &LENGTHS, &memory);
-            assert_eq!(totals.unwrap().record_bytes(), result.stop - result.start);
-        }
-        assert!(scan().eq(first));
-        assert!(scan().flat_map(|result| result.notes).eq(bytes));
-    }
 
     #[test]
     fn discarded_results_are_kept_when_they_are_scanned_again() {

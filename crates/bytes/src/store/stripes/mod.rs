@@ -11,18 +11,14 @@
 //! |---|---|
 //! | `walk` | Scans one stripe, from bytes that arrive in chunks of any size. |
 //! | `threads` | Distributes stripes to native threads. |
-//! | `totals` | Lets later scans skip the records that one scan has verified. |
 //!
 //! Each broker implements [`RecordScanner`] for its record format. The browser's workers are in
 //! `src/bin/web/file_io`.
 
 mod threads;
-mod totals;
 mod walk;
 
 pub use threads::ScanThreadPool;
-pub(crate) use totals::AddUpRecords;
-pub use totals::{RecordTotals, TotalsKind};
 pub use walk::StripeScanState;
 
 use super::ReadAt;
@@ -47,6 +43,12 @@ pub trait RecordScanner: Send + Sync {
     /// Returns true if the output for a record depends only on that record's bytes. The scan then
     /// continues after damage, and its results also serve scans of other ranges of the file.
     fn has_independent_records(&self) -> bool {
+        false
+    }
+
+    /// Returns true if later scans usually pass these records by totals that the caller keeps.
+    /// Output that exceeds the cache's memory is then kept only once it was needed a second time.
+    fn is_rarely_replayed(&self) -> bool {
         false
     }
 

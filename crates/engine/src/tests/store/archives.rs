@@ -207,6 +207,19 @@ fn escaping_paths_links_and_duplicates_are_ignored_and_reported() {
     );
 }
 
+#[test]
+fn a_tar_file_may_have_as_many_files_as_a_large_broker() {
+    let names = Vec::from_iter((0..200_000).map(|n| format!("orders-{}/{n:020}.log", n / 10)));
+    let entries = Vec::from_iter(names.iter().map(|name| (&**name, Some(b"".as_slice()))));
+    let opened = archive::open(
+        "a",
+        Rc::new(tar_of(&entries)),
+        Limits::default(),
+        &mut |_, _| {},
+    );
+    assert_eq!(opened.map(|opened| opened.store.len()), Ok(names.len()));
+}
+
 /// The limits apply to memory use and to data that must be decompressed in advance, not to the
 /// archive's size.
 #[test]

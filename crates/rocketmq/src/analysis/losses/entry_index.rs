@@ -6,7 +6,10 @@
 
 use crate::format::consume_queue::{self, UNIT, UNIT_U64, Unit};
 use crate::startup::queues::unit_summary::{QueueEntrySummary, SummarizedQueueFile};
-use crate::startup::record::run_totals::{EntrySequenceHash, QueueTotals};
+use crate::startup::record::entry_digest::EntryContentDigest;
+use crate::startup::record::run_totals::QueueTotals;
+use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::ops::Range;
 use storescope_bytes::decode::Cursor;
 use storescope_bytes::decode::num::{long_of, pos_of, usize_of};
@@ -42,6 +45,11 @@ pub struct QueueEntryLookup<'s> {
     pub furthest: i64,
     queue_count: usize,
 }
+
+/// The digests of a queue file's entries that were compared with a run, by their position and by
+/// the start and the end of their numbers.
+#[derive(Default)]
+struct KnownDigests(RefCell<BTreeMap<(u64, i64, i64), EntryContentDigest>>);
 
 struct QueueFile<'s> {
     path: StorePath,
@@ -184,8 +192,8 @@ impl<'s> QueueEntryLookup<'s> {
     }
 
     /// Returns true if [`Self::number_of`] would find each of `messages` at its queue offset, in an
-    /// entry of the right size. The messages lie within `log_offsets`. It may return false for
-    /// entries that span two files, and always does if files overlap.
+    /// entry of the right size. The messages lie within `log_offsets`. It returns false if files
+    /// overlap.
     pub fn has_entries_of(
         &mut self,
         messages: &QueueTotals,
@@ -203,15 +211,66 @@ impl<'s> QueueEntryLookup<'s> {
         if !is_searched_first || self.has_overlapping_files {
             return Ok(false);
         }
-        let mut hash = EntrySequenceHash::default();
-        for bytes in self.read_entries(numbers.clone())? {
+        self.next_expected = numbers.end;
+        Ok(self
+            .digest_of(numbers)?
+            .is_some_and(|it| it.places == messages.entries.places))
+    }
+
+    /// Returns the digest of the entries with these `numbers`, unless one points to no message.
+    pub fn digest_of(
+        &mut self,
+        numbers: &Range<i64>,
+    ) -> Result<Option<EntryContentDigest>, ReadError> {
+        let mut digest = EntryContentDigest::default();
+        let mut next = numbers.start;
+        while next < numbers.end {
+            let Some((part, end)) = self.digest_in_one_file(next..numbers.end)? else {
+                return Ok(None);
+            };
+            digest.merge(part);
+            next = end;
+        }
+        Ok(Some(digest))
+    }
+
+    /// Returns the digest of those entries with these `numbers` that are in the file of the first,
+    /// and the number after them. Returns `None` if one of them points to no message.
+    fn digest_in_one_file(
+        &mut self,
+        mut numbers: Range<i64>,
+    ) -> Result<Option<(EntryContentDigest, i64)>, ReadError> {
+        /// Fewer entries cost less to read than to remember.
+        const MIN_REMEMBERED_ENTRIES: u64 = 100;
+        let Some((index, position)) = self.file_and_position_of(numbers.start) else {
+            return Ok(None);
+        };
+        let Some(file) = self.files.get(index) else {
+            return Ok(None);
+        };
+        numbers.end = numbers.end.min(file.first.saturating_add(file.count));
+        let count = numbers.end.abs_diff(numbers.start);
+        let bytes = position..position.saturating_add(count.saturating_mul(UNIT_U64));
+        let memo = (count >= MIN_REMEMBERED_ENTRIES).then(|| file.data.memo(&bytes));
+        let known = memo.flatten().map(|memo| memo.values.get::<KnownDigests>());
+        let key = (position, numbers.start, numbers.end);
+        if let Some(digest) = known
+            .as_ref()
+            .and_then(|it| it.0.borrow().get(&key).copied())
+        {
+            return Ok(Some((digest, numbers.end)));
+        }
+        let mut digest = EntryContentDigest::default();
+        for (number, bytes) in numbers.clone().zip(self.read_entries(numbers.clone())?) {
             match parse_message_entry(bytes) {
-                Some(entry) => hash.push(entry),
-                None => return Ok(false),
+                Some(entry) => digest.add(number, entry),
+                None => return Ok(None),
             }
         }
-        self.next_expected = numbers.end;
-        Ok(hash == messages.entries)
+        if let Some(known) = known {
+            known.0.borrow_mut().insert(key, digest);
+        }
+        Ok(Some((digest, numbers.end)))
     }
 
     /// Narrows a search for `offset` in growing steps from the last hit. Look-ups come in log
@@ -395,13 +454,18 @@ mod tests {
             .map(|offset| entry_at(offset).to_bytes())
             .concat();
         let misnamed = entry_at(0).to_bytes().to_vec();
-        let mut entries = EntrySequenceHash::default();
-        entries.push(entry_at(100));
+        let mut entries = EntryContentDigest::default();
+        entries.add(1, entry_at(100));
+        let message = crate::startup::record::run_totals::QueuedMessage {
+            entry: entry_at(100),
+            store_ms: 1,
+        };
         let messages = QueueTotals {
             topic: Box::default(),
             id: 0,
             queue_offsets: 1..2,
-            last_entry: entry_at(100),
+            first: message,
+            last: message,
             entries,
         };
         let path = StorePath::new("queue");

@@ -67,13 +67,13 @@ impl Histories {
 /// Searches the log for the queues of applications that begin again.
 pub(crate) fn find_restarts(store: &Store) -> Result<Restarts, ReadError> {
     let mut histories = Histories::default();
-    records::scan_log(store, RecordDetail::Fields, &mut |item| {
+    records::scan_log(store, RecordDetail::Runs, &mut |item| {
         match item {
-            ScanItem::Run { totals, skip } => {
-                let mut queues = totals.queues.iter();
+            ScanItem::Run { run, skip } => {
+                let mut queues = run.totals.queues.iter();
                 *skip = !queues
                     .any(|it| it.queue_offsets.start == 0 && histories.has(&it.topic, it.id));
-                for queue in totals.queues.iter().filter(|_| *skip) {
+                for queue in run.totals.queues.iter().filter(|_| *skip) {
                     let offsets = queue.queue_offsets.clone();
                     histories.update(&queue.topic, queue.id, |it| it.add_offsets(offsets));
                 }

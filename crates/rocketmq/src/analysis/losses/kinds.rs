@@ -6,9 +6,11 @@
 //! lost record of a staging topic is therefore not classified until the scan reaches a later form,
 //! the transaction's op record or the end of the log.
 
+use super::DETAILED_LOSSES;
 use super::identity::{
     MessageForm, StagedKey, WaitingMessages, may_follow_staged_message, possible_original_topics,
 };
+use super::log_search::LogSearch;
 use crate::contents::running::MessageKeys;
 use crate::format::layout::QueueKey;
 use crate::format::message::{self, property_value};
@@ -94,6 +96,37 @@ impl UserLoss {
     }
 }
 
+/// Searches for the messages with these identities in producers' topics, from a log offset.
+#[derive(PartialEq)]
+struct Originals {
+    from: i64,
+    ids: BTreeSet<u64>,
+}
+
+impl LogSearch for Originals {
+    type Found = Vec<u64>;
+
+    fn scan(&self, store: &Store) -> Result<Vec<u64>, ReadError> {
+        let ids: HashSet<u64, FixedState> = self.ids.iter().copied().collect();
+        let mut found = Vec::new();
+        records::scan_log(store, RecordDetail::Runs, &mut |item| {
+            match item {
+                ScanItem::Run { run, skip } => *skip = run.totals.log_offsets.end <= self.from,
+                ScanItem::Record(record)
+                    if record.offset >= self.from
+                        && record.topic.is_some_and(topics::is_producers_topic) =>
+                {
+                    let id = MessageForm::of(&record).map(|form| form.id_in_destination());
+                    found.extend(id.filter(|id| ids.contains(id)));
+                }
+                ScanItem::Record(_) | ScanItem::Corrupt(_) => {}
+            }
+            Ok(())
+        })?;
+        Ok(found)
+    }
+}
+
 /// A set of identities. Most logs have no retry to look up, so the hash table is filled on demand.
 #[derive(Default)]
 struct MessageIds {
@@ -126,6 +159,12 @@ pub(super) struct LossClassifier<'v> {
     destroyed_keys: BTreeMap<i64, MessageKeys>,
     /// True if a half message is lost that nobody needs any more, and so was not reported.
     pub has_spent_half: bool,
+    /// The number of rows so far.
+    pub reported: u64,
+    /// True if the original of a retry may be in a range, which has no identities.
+    pub defers_retries: bool,
+    /// The lost retries whose original has no row of its own.
+    deferred_retries: Vec<UserLoss>,
     visit: &'v mut dyn FnMut(Loss),
 }
 
@@ -145,6 +184,9 @@ impl<'v> LossClassifier<'v> {
             delivered,
             destroyed_keys,
             has_spent_half: false,
+            reported: 0,
+            defers_retries: false,
+            deferred_retries: Vec::new(),
             visit,
         }
     }
@@ -294,8 +336,37 @@ impl<'v> LossClassifier<'v> {
         if lost.original_ids.iter().any(|id| self.listed.contains(*id)) {
             return self.emit(lost.loss, LossKind::Internal);
         }
+        if self.defers_retries && self.reported >= DETAILED_LOSSES && !lost.original_ids.is_empty()
+        {
+            return self.deferred_retries.push(lost);
+        }
         self.listed.recent.extend(lost.id);
         self.emit(lost.loss, LossKind::User);
+    }
+
+    /// Reports the deferred retries, and then the `ranges` of user messages, which begin at the log
+    /// offset `start`. Their records are read only if there is such a retry.
+    pub fn report_ranges(
+        &mut self,
+        store: &Store,
+        start: Option<i64>,
+        ranges: Vec<Loss>,
+    ) -> Result<(), ReadError> {
+        let retries = std::mem::take(&mut self.deferred_retries);
+        let ids = BTreeSet::from_iter(retries.iter().flat_map(|it| &it.original_ids).copied());
+        if let Some(from) = start.filter(|_| !ids.is_empty()) {
+            self.listed
+                .recent
+                .extend(Originals { from, ids }.run(store)?.iter());
+        }
+        self.defers_retries = false;
+        retries
+            .into_iter()
+            .for_each(|retry| self.emit_user_loss(retry));
+        ranges
+            .into_iter()
+            .for_each(|range| self.emit(range, LossKind::User));
+        Ok(())
     }
 
     fn emit(&mut self, loss: Loss, kind: LossKind) {
@@ -304,6 +375,7 @@ impl<'v> LossClassifier<'v> {
         // a filler record in its place.
         let is_spent = [topics::HALF, topics::OP, topics::SCHEDULE].contains(&loss.topic.as_str());
         if kind == LossKind::User || !is_spent || !loss.readable {
+            self.reported = self.reported.saturating_add(1);
             (self.visit)(loss.with_kind(kind));
         } else if loss.topic == topics::HALF {
             self.has_spent_half = true;

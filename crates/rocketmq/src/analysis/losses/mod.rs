@@ -17,8 +17,11 @@
 //! | `identity` | recognises the stored forms of one message |
 //! | `kinds` | decides whether a lost record is a user message |
 //! | `truncated_copies` | finds the destroyed copy of a timed message, after the log's end |
-//! | `misplaced_records` | finds intact records that store a wrong queue or queue offset |
+//! | `truncated_ranges` | counts truncated messages without a row for each |
+//! | `tag_damage` | decides whether a tag or its queue entry is damaged |
+//! | `contradictions` | finds intact records whose header or tag contradicts their queue |
 
+pub(crate) mod contradictions;
 mod corrupt_ranges;
 pub(crate) mod entry_index;
 pub(crate) mod file_names;
@@ -26,13 +29,13 @@ pub(crate) mod generations;
 pub(crate) mod identity;
 mod kinds;
 pub(crate) mod log_search;
-mod misplaced_records;
 mod queues;
 mod recovered_log;
+pub(crate) mod tag_damage;
 mod truncated_copies;
+mod truncated_ranges;
 
 pub(crate) use kinds::count_intact_user_messages;
-pub use misplaced_records::misplaced;
 
 use crate::contents::key_index::KeyIndex;
 use crate::contents::running::BrokerStateAfterStartup;
@@ -43,12 +46,12 @@ use crate::former_messages::{FormerMessages, QueueEvidence};
 use crate::open::parts::{is_for_batch_queue, is_queue_unknown};
 use crate::options::Settings;
 use crate::outlived_queues::OutlivedQueues;
-use crate::records::{self, Record, RecordDetail, ScanItem};
+use crate::records::{self, Record, RecordDetail, Run, ScanItem};
 use crate::startup::metadata::config;
 use crate::startup::queues::special_queues::RocksDbAndBatchQueues;
 use crate::startup::queues::unit_summary::SummarizedQueueFile;
 use crate::startup::record::dispatch_request::DispatchProperties;
-use crate::startup::record::run_totals::RunTotals;
+use crate::startup::record::run_totals::QueuedMessage;
 use crate::startup::rocksdb_store::rocksdb_queues;
 use corrupt_ranges::CorruptRanges;
 use generations::Generations;
@@ -57,14 +60,14 @@ use queues::{ConsecutiveMessages, QueueBeforeAndAfterRecovery, RecordQueueResolv
 use recovered_log::RecoveredLog;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
-use storescope_bytes::decode::num::{long_of, pos_of, u64_of};
-use storescope_bytes::store::stripes::RecordTotals as _;
+use storescope_bytes::decode::num::{java_int, long_of, pos_of, u64_of};
 use storescope_bytes::store::{ReadError, ReadWindow, Store, StorePath};
 use storescope_model::broker::RecoveryResult;
 use storescope_model::edit::{self, Edit};
 use storescope_model::result::losses::{Loss, LossEvidence, LossFate, Slot};
 use storescope_model::{Finding, Location, Outcome, Progress};
 use truncated_copies::TruncatedCopies;
+use truncated_ranges::{TruncatedRange, TruncatedRanges};
 
 /// The number of bytes read between two progress reports.
 const PROGRESS_INTERVAL_BYTES: u64 = 8 << 20;
@@ -72,6 +75,18 @@ const PROGRESS_INTERVAL_BYTES: u64 = 8 << 20;
 /// A damaged file name can imply any number of entries that point nowhere. This many in a row are
 /// enough to show that a reader stops.
 const MAX_UNINDEXED_ENTRIES: usize = 10_000;
+
+/// A search that only counts still gives this many losses a row each. Reports show their places.
+pub(crate) const DETAILED_LOSSES: u64 = 10_000;
+
+/// What a search for losses needs to know besides the stores.
+#[derive(Clone, Copy)]
+pub(crate) struct LossQuery {
+    /// True for a follower whose master may have a better copy of its last message.
+    pub can_refetch: bool,
+    /// True if truncated messages after the [`DETAILED_LOSSES`] may share rows.
+    pub only_counts: bool,
+}
 
 /// Consecutive entries of a recovered queue that are not known to point to a valid message.
 pub(crate) struct UnverifiedEntries {
@@ -148,13 +163,11 @@ impl QueueDefects {
 /// Passes each lost message to `visit`, and returns all defects of the queues. `recovery` ran on
 /// the `input` or on an edited copy. A failed startup loses only what it has truncated, and one
 /// without stages has no recovered store to compare.
-///
-/// `can_refetch` is true for a follower whose master may have a better copy of its last message.
 pub(crate) fn scan_losses(
     input: &Store,
     recovery: &RecoveryResult,
     settings: &Settings,
-    can_refetch: bool,
+    query: LossQuery,
     visit: &mut dyn FnMut(Loss),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<QueueDefects, ReadError> {
@@ -195,7 +208,8 @@ pub(crate) fn scan_losses(
         log_start: log_range.start,
         skips_old_files: log_range.skips_old_files,
         log_end: log_range.end,
-        can_refetch,
+        query,
+        truncated: TruncatedRanges::default(),
         corrupt: CorruptRanges::default(),
         recovered_log: RecoveredLog::new(normalized, &recovered),
         special_queues: RocksDbAndBatchQueues::detect(&Layout::of(normalized), settings),
@@ -211,8 +225,12 @@ pub(crate) fn scan_losses(
             &mut report_loss,
         ),
     };
-    let on_bytes_read = progress_reporter(used_log_bytes(input, &recovery.outcome), progress);
-    let data_end = finder.scan_records(&mut queues, on_bytes_read)?;
+    finder.classifier.defers_retries = query.only_counts;
+    let of = used_log_bytes(input, &recovery.outcome);
+    let data_end = finder.scan_records(&mut queues, progress_reporter(of, progress))?;
+    if of > PROGRESS_INTERVAL_BYTES {
+        progress(Progress { bytes: of, of });
+    }
     let index = KeyIndex {
         store: normalized,
         settings,
@@ -221,6 +239,8 @@ pub(crate) fn scan_losses(
     (finder.classifier)
         .report_remaining_pending_losses(|loss, topic| copies.find(loss, topic, &mut queues))?;
     finder.scan_queues(&mut queues, data_end, memory)?;
+    let ranges_start = finder.truncated.start();
+    (finder.classifier).report_ranges(normalized, ranges_start, finder.truncated.into_losses())?;
     finder.defects.restarted = finder.former.restarted_queue_finding();
     finder.defects.lacks_spent_half = finder.classifier.has_spent_half;
     Ok(finder.defects)
@@ -387,9 +407,8 @@ struct LossFinder<'a, 's> {
     skips_old_files: bool,
     /// The end of the log when the broker is ready.
     log_end: i64,
-    /// True if truncating the last message makes the node fetch it again. It then counts as damaged
-    /// whichever of its properties are zeroed.
-    can_refetch: bool,
+    query: LossQuery,
+    truncated: TruncatedRanges,
     corrupt: CorruptRanges,
     recovered_log: RecoveredLog<'s>,
     special_queues: RocksDbAndBatchQueues,
@@ -433,16 +452,18 @@ impl<'s> LossFinder<'_, 's> {
     ) -> Result<i64, ReadError> {
         let mut data_end = 0;
         let mut generations = Generations::of(self.original);
-        records::scan_log(self.original, RecordDetail::Fields, &mut |item| {
+        records::scan_log(self.original, RecordDetail::Runs, &mut |item| {
             match item {
                 ScanItem::Corrupt(range) => {
                     data_end = range.start;
                     self.corrupt.add(range);
                 }
-                ScanItem::Run { totals, skip } => {
-                    *skip = self.try_accept_served_run(queues, totals)?;
+                ScanItem::Run { run, skip } => {
+                    *skip = self.try_accept_served_run(queues, run)?
+                        || self.try_accept_truncated_run(queues, run)?;
                     if *skip {
-                        on_bytes_read(totals.record_bytes());
+                        self.unidentified_tail.clear();
+                        on_bytes_read(run.totals.record_bytes());
                     }
                 }
                 ScanItem::Record(record) => {
@@ -486,28 +507,81 @@ impl<'s> LossFinder<'_, 's> {
     fn try_accept_served_run(
         &mut self,
         queues: &mut RecordQueueResolver<'s>,
-        run: &RunTotals,
+        run: Run<'_>,
     ) -> Result<bool, ReadError> {
-        let offsets = &run.log_offsets;
+        let offsets = &run.totals.log_offsets;
         let has_undelivered = self
             .undelivered
             .is_some_and(|undelivered| undelivered.range(offsets.clone()).next().is_some());
-        let is_accepted = offsets.end <= self.log_end
-            && !has_undelivered
-            && !self.classifier.awaits_later_copies()
-            && self.recovered_log.is_unmodified_in(offsets)
-            && queues.try_add_served_run(run, &self.corrupt)?;
-        if is_accepted {
-            self.unidentified_tail.clear();
-            for record in &run.op_records {
-                if self.may_decide_lost_message(record.start) {
-                    self.recovered_log.read_body(record, |body| {
-                        self.classifier.apply_transaction_op_record(body);
-                    })?;
-                }
-            }
+        if offsets.end > self.log_end
+            || has_undelivered
+            || !self.recovered_log.is_unmodified_in(offsets)
+        {
+            return Ok(false);
+        }
+        let may_follow_loss =
+            self.classifier.awaits_later_copies() || self.may_decide_lost_message(offsets.end);
+        let staged = if may_follow_loss {
+            run.totals.staged.bytes()
+        } else {
+            Some(Vec::new().into())
+        };
+        let Some(staged) = staged else {
+            return Ok(false);
+        };
+        let is_accepted = queues.try_add_served_run(run.totals, &self.corrupt)?;
+        for record in run.staged_records(&staged).filter(|_| is_accepted) {
+            self.read_transaction_decisions(&record)?;
+            self.classifier.supersede_pending_by_record(&record);
         }
         Ok(is_accepted)
+    }
+
+    /// Like [`Self::try_accept_served_run`], for a run that is truncated and only counted.
+    fn try_accept_truncated_run(
+        &mut self,
+        queues: &mut RecordQueueResolver<'s>,
+        run: Run<'_>,
+    ) -> Result<bool, ReadError> {
+        if run.totals.log_offsets.start < self.log_end || !self.counts_in_ranges() {
+            return Ok(false);
+        }
+        let staged = run.totals.staged.bytes();
+        let Some(staged) = staged.filter(|_| queues.try_add_run(run.totals, &self.corrupt)) else {
+            return Ok(false);
+        };
+        for record in run.staged_records(&staged) {
+            self.read_transaction_decisions(&record)?;
+            self.classifier.supersede_pending_by_record(&record);
+            let topic = record.topic.unwrap_or_default();
+            if !topics::is_producers_topic(topic)
+                && let Some(queue) = queues.find(topic, record.stored.queue_id)
+            {
+                let loss = Loss {
+                    fate: LossFate::Cut,
+                    readable: true,
+                    ..loss_of_record(&queue.key, record.stored.queue_offset, &record)
+                };
+                self.classifier.add(loss, Some(&record));
+            }
+        }
+        for messages in &run.totals.queues {
+            if topics::is_producers_topic(&messages.topic)
+                && let Some(queue) = queues.find(&messages.topic, messages.id)
+            {
+                let range = TruncatedRange {
+                    queue_offsets: messages.queue_offsets.clone(),
+                    first: messages.first,
+                    last: messages.last,
+                };
+                self.truncated.add(&queue.key, range);
+            }
+        }
+        Ok(true)
+    }
+
+    fn counts_in_ranges(&self) -> bool {
+        self.query.only_counts && self.classifier.reported >= DETAILED_LOSSES
     }
 
     /// Assigns a record to its queue, and reports it unless the recovered broker serves it
@@ -551,6 +625,27 @@ impl<'s> LossFinder<'_, 's> {
         let is_duplicate = !queue.add_message(queue_offset, record)
             && record.stored.physical_offset != record.offset;
         if is_duplicate || is_filler {
+            return Ok(());
+        }
+        if is_truncated
+            && self.counts_in_ranges()
+            && record.is_intact()
+            && topics::is_producers_topic(queue.key.topic.as_bytes())
+            && let Some(store_ms) = record.store_timestamp.filter(|time| *time > 0)
+        {
+            let (offset, size) = (record.offset, java_int(record.size));
+            let entry = Unit {
+                offset,
+                size,
+                tags_code: 0,
+            };
+            let message = QueuedMessage { entry, store_ms };
+            let range = TruncatedRange {
+                queue_offsets: queue_offset..queue_offset.saturating_add(1),
+                first: message,
+                last: message,
+            };
+            self.truncated.add(&queue.key, range);
             return Ok(());
         }
         self.report_unless_served(queue, record, queue_offset)
@@ -606,7 +701,8 @@ impl<'s> LossFinder<'_, 's> {
         let is_undelivered = self
             .undelivered
             .is_some_and(|offsets| offsets.contains(&record.offset));
-        let needs_all_properties = self.can_refetch && record.end() == self.log_end;
+        // Truncating the last message makes such a node fetch it again.
+        let needs_all_properties = self.query.can_refetch && record.end() == self.log_end;
         let is_zeroed = |record: &Record<'_>| {
             record.has_zeroed_key_properties()
                 || needs_all_properties && record.has_zeroed_properties()

@@ -7,6 +7,7 @@
 
 use super::corrupt_ranges::CorruptRanges;
 use super::entry_index::QueueEntryLookup;
+use super::tag_damage::is_tag_hash;
 use crate::format::layout::QueueKey;
 use crate::format::message;
 use crate::records::{MIN_RECORD_SIZE, Record, is_queue_id};
@@ -279,8 +280,8 @@ impl<'s> RecordQueueResolver<'s> {
                 .and_then(|queue| queue.runs.last_mut())
             {
                 last.queue_offsets.end = messages.queue_offsets.end;
-                last.last_log_offset = messages.last_entry.offset;
-                last.end_log_offset = messages.last_entry.end();
+                last.last_log_offset = messages.last.entry.offset;
+                last.end_log_offset = messages.last.entry.end();
             }
         }
         true
@@ -312,8 +313,27 @@ impl<'s> RecordQueueResolver<'s> {
         Ok(true)
     }
 
+    /// Returns true unless the input's entries for `run` are absent or have its messages' tags.
+    pub fn may_have_other_tags(&mut self, run: &RunTotals) -> Result<bool, ReadError> {
+        for messages in &run.queues {
+            if let Some(queue) = self.queue_of(messages)
+                && let Some(first) = queue.original.entry(messages.queue_offsets.start)?
+                && first.offset == messages.first.entry.offset
+                && is_tag_hash(&messages.topic, first.tags_code)
+                && queue.original.digest_of(&messages.queue_offsets)? != Some(messages.entries)
+            {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
     fn queue_of(&mut self, messages: &QueueTotals) -> Option<&mut QueueBeforeAndAfterRecovery<'s>> {
-        self.get(self.find_queue_index(&messages.topic, messages.id)?)
+        self.find(&messages.topic, messages.id)
+    }
+
+    pub fn find(&mut self, topic: &[u8], id: i32) -> Option<&mut QueueBeforeAndAfterRecovery<'s>> {
+        self.get(self.find_queue_index(topic, id)?)
     }
 
     /// Returns the queue index and the queue offset of a record. It weighs the record's header, the

@@ -65,28 +65,6 @@ impl<'s> RecoveredLog<'s> {
         }
     }
 
-    /// Passes the body of the record with these log offsets to `visit`.
-    pub fn read_body(
-        &self,
-        offsets: &Range<i64>,
-        visit: impl FnOnce(&[u8]),
-    ) -> Result<(), ReadError> {
-        let Some(file) = self
-            .file_at(offsets.start)
-            .and_then(|index| self.files.get(index))
-        else {
-            return Ok(());
-        };
-        let mut window =
-            records::window_for_one_record(&**file.data, offsets.end.abs_diff(offsets.start));
-        if let Some(record) =
-            records::read_record_at(&mut window, &file.path, file.start, offsets.start)?
-        {
-            visit(record.body());
-        }
-        Ok(())
-    }
-
     /// Returns true if these log offsets are in one file, and no write has touched them.
     pub fn is_unmodified_in(&self, offsets: &Range<i64>) -> bool {
         let first = self.file_at(offsets.start);

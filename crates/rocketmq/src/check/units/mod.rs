@@ -553,7 +553,7 @@ impl<'s> CheckedQueue<'s> {
         let expected = request.deliver_at.unwrap_or(tags_hash);
         // A tags code may instead be the address of an entry in the queue's extension file.
         let extension_offset = queue_ext::extension_offset_from_tags_code(entry.tags_code);
-        if entry.tags_code == expected && extension_offset.is_none() {
+        if message.is_contradicted || entry.tags_code == expected && extension_offset.is_none() {
             return Ok(());
         }
         let resolved = extension::resolve_tags_code(store, &self.key.label(), entry.tags_code)?;

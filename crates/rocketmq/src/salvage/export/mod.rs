@@ -15,7 +15,7 @@ use crate::earlier_truncation::EarlierLogTruncation;
 use crate::format::message::{self, RecordHeaderAndBody, Transaction, property_value};
 use crate::format::{body, topics};
 use crate::options::{BROKER_NAME, Settings};
-use crate::records::{self, Record, RecordDetail, ScanItem};
+use crate::records::{self, Record, RecordDetail, Run, ScanItem};
 use crate::startup::metadata::config;
 use crate::startup::record::delay_levels::DelayLevels;
 use crate::timer;
@@ -178,6 +178,34 @@ pub(super) fn export(
         .export_log(emit_line, progress)
 }
 
+/// See [`storescope_model::broker::salvage::Salvager::count_rescued`].
+pub(super) fn count_rescued(
+    store: &Store,
+    recovery: &RecoveryResult,
+    options: &RecoveryOptions,
+) -> Result<u64, ReadError> {
+    let selection = ExportSelection {
+        only_lost: true,
+        ..ExportSelection::default()
+    };
+    let (tables, options) = (config_tables(store, recovery)?, options.for_trial());
+    let exporter = Exporter::new(store, recovery, &options, &selection, &tables, &mut drop)?;
+    let mut count = 0u64;
+    if !exporter.staged.last_forms.is_empty() {
+        records::scan_log(store, RecordDetail::Staged, &mut |item| {
+            // An original that is lost itself has a row among the losses.
+            if let ScanItem::Record(record) = item
+                && exporter.replaces_destroyed_copy(&record)?
+                && exporter.lost.containing(record.offset).is_none()
+            {
+                count = count.saturating_add(1);
+            }
+            Ok(())
+        })?;
+    }
+    Ok(count)
+}
+
 fn config_tables(store: &Store, recovery: &RecoveryResult) -> Result<ConfigTables, ReadError> {
     let release = simulated_release(recovery);
     Ok(ConfigTables::of(
@@ -307,10 +335,23 @@ impl Exporter<'_> {
     ) -> Result<ExportSummary, ReadError> {
         let mut meter = ProgressMeter::new(self.store, progress);
         let mut damage = DamagedRangeCounter::default();
-        records::scan_log(self.store, RecordDetail::Bytes, &mut |item| {
-            let ScanItem::Record(record) = item else {
-                damage.add_non_record();
-                return Ok(());
+        let detail = if self.selection.only_lost {
+            RecordDetail::BytesOrRuns
+        } else {
+            RecordDetail::Bytes
+        };
+        records::scan_log(self.store, detail, &mut |item| {
+            let record = match item {
+                ScanItem::Record(record) => record,
+                ScanItem::Run { run, skip } => {
+                    *skip = self.try_pass_run(run)?;
+                    meter.add_bytes(if *skip { run.totals.record_bytes() } else { 0 });
+                    return Ok(());
+                }
+                ScanItem::Corrupt(_) => {
+                    damage.add_non_record();
+                    return Ok(());
+                }
             };
             // A filler from a repair is neither a message nor damage.
             let is_filler = message::is_repair_filler(record.stored.sys_flag);
@@ -330,6 +371,36 @@ impl Exporter<'_> {
             self.summary.damaged_ranges = damage.total();
         }
         Ok(self.summary)
+    }
+
+    /// Returns true if `run` has no lost message, and notes the copies that consumers find there.
+    fn try_pass_run(&mut self, run: Run<'_>) -> Result<bool, ReadError> {
+        let offsets = &run.totals.log_offsets;
+        let last_lost = self.lost.ranges.range(..offsets.end).next_back();
+        let has_lost = last_lost.is_some_and(|(_, lost)| lost.end > offsets.start)
+            || self
+                .survivors_from
+                .is_some_and(|offset| offset < offsets.end);
+        let Some(staged) = (!has_lost).then(|| run.totals.staged.bytes()).flatten() else {
+            return Ok(false);
+        };
+        for record in run.staged_records(&staged) {
+            if self.replaces_destroyed_copy(&record)? {
+                return Ok(false);
+            }
+        }
+        for record in run.staged_records(&staged) {
+            self.export_record_if_selected(&record, &mut |_| {})?;
+        }
+        Ok(true)
+    }
+
+    /// Returns true if `record` is the intact original of a destroyed copy.
+    fn replaces_destroyed_copy(&self, record: &Record<'_>) -> Result<bool, ReadError> {
+        Ok(self.staged.last_forms.contains_key(&record.offset)
+            && self
+                .delivery_state_of(record)?
+                .is_some_and(|state| state.has_destroyed_copy))
     }
 
     fn was_truncated_earlier(&self, record: &Record<'_>) -> bool {

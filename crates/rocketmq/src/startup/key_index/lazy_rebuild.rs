@@ -19,7 +19,6 @@ use std::rc::Rc;
 use storescope_bytes::decode::num::{java_div, java_int, u64_of, usize_of};
 use storescope_bytes::decode::{Cursor, java};
 use storescope_bytes::store::overlay::{FileNo, Overlay};
-use storescope_bytes::store::stripes::RecordTotals as _;
 use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
 use storescope_model::versions::release::ActiveRules;
 

@@ -5,17 +5,11 @@ use crate::format::index_file::IndexHeader;
 use crate::rules;
 use crate::startup::StartupContext;
 use crate::startup::record::run_totals::RunTotals;
-use crate::startup::record::summary::RecordSummaries;
 use storescope_bytes::decode::num::{java_int, long_len};
 
 impl StartupContext<'_> {
     /// Indexes `run` and returns true, or changes nothing and returns false.
-    pub(crate) fn try_index_run(
-        &mut self,
-        run: &RunTotals,
-        start: RecordPosition,
-        summaries: &mut RecordSummaries<'_>,
-    ) -> bool {
+    pub(crate) fn try_index_run(&mut self, run: &RunTotals, start: RecordPosition) -> bool {
         if self.rule_applies(&rules::INDEX_OFF, !self.settings.message_index_enable) {
             self.dispatched
                 .count_rule_applications(&rules::INDEX_OFF, run.messages);
@@ -30,18 +24,12 @@ impl StartupContext<'_> {
                 .count_rule_applications(&rules::INDEX_REPEATED, run.messages);
             return true;
         }
-        self.add_index_entries_of_run(run, start, summaries)
-            .is_some()
+        self.add_index_entries_of_run(run, start).is_some()
     }
 
     /// Adds the entries of a run to the last index file. Returns `None`, and changes nothing, if
     /// one of them needs more than to be counted and to occupy its slot.
-    fn add_index_entries_of_run(
-        &mut self,
-        run: &RunTotals,
-        start: RecordPosition,
-        summaries: &mut RecordSummaries<'_>,
-    ) -> Option<()> {
+    fn add_index_entries_of_run(&mut self, run: &RunTotals, start: RecordPosition) -> Option<()> {
         let with_tags = self.rule_applies(&rules::INDEX_TAGS, run.tags() > 0);
         let slot_count = self.index.slots();
         let (file_index, file) = self.index.files.iter_mut().enumerate().next_back()?;
@@ -56,7 +44,7 @@ impl StartupContext<'_> {
             if self.disk.size_before(file.file).is_some() {
                 return None;
             }
-            let hashes = summaries.key_hashes_of(run, start.position, with_tags)?;
+            let hashes = run.index_hashes(with_tags)?;
             let opened = java_int(long_len(
                 pending.occupy_slots_of_new_file(&hashes, slot_count),
             ));

@@ -90,6 +90,8 @@ pub struct DispatchProperties<'r> {
     pub(crate) crc32: Option<&'r [u8]>,
     pub(crate) inner_base: Option<&'r [u8]>,
     pub(crate) inner_num: Option<&'r [u8]>,
+    /// True if a property shows that the message is or was in a staging topic.
+    pub(crate) was_staged: bool,
 }
 
 impl<'r> DispatchProperties<'r> {
@@ -121,7 +123,10 @@ impl<'r> DispatchProperties<'r> {
                 b"__CRC32#" => &mut properties.crc32,
                 b"INNER_BASE" => &mut properties.inner_base,
                 b"INNER_NUM" => &mut properties.inner_num,
-                _ => continue,
+                _ => {
+                    properties.was_staged |= name == b"REAL_TOPIC" || name.starts_with(b"TIMER_");
+                    continue;
+                }
             };
             *slot = Some(value);
         }

@@ -1,6 +1,7 @@
 //! Compares the entries that records should have with those that the queues and the index hold.
 
 use super::dispatch_request::DispatchRequest;
+use crate::format::consume_queue::Unit;
 use foldhash::fast::FixedState;
 use serde::{Deserialize, Serialize};
 use std::hash::{BuildHasher as _, Hasher as _};
@@ -61,5 +62,35 @@ impl IndexEntryDigest {
         self.count = self.count.wrapping_add(1);
         let hash = FixedState::default().hash_one((log_offset, key_hash));
         self.sum = self.sum.wrapping_add(hash);
+    }
+
+    pub fn merge(&mut self, other: Self) {
+        self.count = self.count.wrapping_add(other.count);
+        self.sum = self.sum.wrapping_add(other.sum);
+    }
+}
+
+/// A digest of the complete entries of one queue, each with its queue offset.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) struct EntryContentDigest {
+    /// The sum over the log offsets and the sizes.
+    pub places: u64,
+    pub tags_codes: u64,
+}
+
+impl EntryContentDigest {
+    #[inline]
+    pub fn add(&mut self, queue_offset: i64, entry: Unit) {
+        let hasher = FixedState::default();
+        self.merge(Self {
+            places: hasher.hash_one((queue_offset, entry.offset, entry.size)),
+            tags_codes: hasher.hash_one((queue_offset, entry.tags_code)),
+        });
+    }
+
+    #[inline]
+    pub fn merge(&mut self, other: Self) {
+        self.places = self.places.wrapping_add(other.places);
+        self.tags_codes = self.tags_codes.wrapping_add(other.tags_codes);
     }
 }

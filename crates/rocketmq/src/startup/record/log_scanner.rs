@@ -7,7 +7,7 @@ use super::check_message::{
     BrokerCopyBufferSize, NeedMore, RecordCheckOptions, RecordCheckResult, check_message,
 };
 use super::delay_levels::DelayLevels;
-use super::summary::RecordSummaries;
+use super::summaries::RecordSummaries;
 use crate::release::SupportedRelease;
 use std::ops::Range;
 use storescope_bytes::decode::Cursor;
@@ -62,7 +62,7 @@ impl<'f> LogScanner<'f> {
     pub fn new(file: &'f dyn ReadAt, part: Range<u64>) -> Self {
         Self {
             end: part.end,
-            summaries: RecordSummaries::of(file, part),
+            summaries: RecordSummaries::of(file, part.end),
             window: ReadWindow::scan(file),
         }
     }

@@ -6,7 +6,7 @@
 
 use super::check_message::{RecordCheckOptions, RecordCheckResult};
 use super::log_scanner::read_and_check_unless;
-use super::summary::RecordSummaries;
+use super::summaries::RecordSummaries;
 use crate::format::{dledger, message};
 use std::ops::Range;
 use storescope_bytes::decode::num::long_of;
@@ -36,7 +36,7 @@ impl<'f> LogWalker<'f> {
     /// Like [`Self::new`], with the summaries that save reading intact records again.
     pub fn with_summaries(file: &'f dyn ReadAt, file_start: i64, part: Range<u64>) -> Self {
         Self {
-            summaries: Some(RecordSummaries::of(file, part.clone())),
+            summaries: Some(RecordSummaries::of(file, part.end)),
             ..Self::new(ReadWindow::scan(file), file_start, part)
         }
     }

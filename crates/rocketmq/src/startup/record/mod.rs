@@ -10,7 +10,9 @@
 //! | [`check_message`] | Validates one record. |
 //! | `entry_digest` | Digests of the queue and index entries that records should have. |
 //! | `run_totals` | Adds up a run of ordinary records. |
-//! | `summary` | Summarizes a file's intact records, once for all versions. |
+//! | `summary` | Summarizes intact records, once for all versions. |
+//! | `survey` | Remembers a file as long runs, and the short ones in which a scan had to look. |
+//! | `summaries` | Moves through the runs and the summaries of a file. |
 //! | `log_scanner` | Validates the records of a file. |
 //! | `log_walker` | Walks through a file outside recovery, and past damage. |
 
@@ -22,4 +24,6 @@ pub(crate) mod log_scanner;
 pub(crate) mod log_walker;
 pub mod reject;
 pub(crate) mod run_totals;
+pub(crate) mod summaries;
 pub mod summary;
+mod survey;

@@ -1,7 +1,7 @@
-//! Summarizes the intact records of a commit log file, so that the file is read only once.
+//! Summarizes the intact records of a commit log file, on the threads that read it.
 //!
 //! A summary depends on neither the version nor the settings. Every recovery, every search for
-//! losses and `check` replay the same summaries, and read only the records that have none: damaged
+//! losses and `check` use the same summaries, and parse only the records that have none: damaged
 //! ones, and those that an edit has touched.
 
 use super::check_message::{
@@ -9,23 +9,16 @@ use super::check_message::{
 };
 use super::delay_levels::DelayLevels;
 use super::dispatch_request::{DispatchProperties, DispatchRequest, KeyCount};
-use super::run_totals::{KeyHashes, RunTotals};
-use crate::format::message::{self, MessageVersion};
+use super::run_totals::{KeyHashes, OrdinaryRecord, RunTotals};
+use crate::format::message::{self, MessageVersion, Transaction};
 use crate::format::topics;
 use crate::release::SupportedRelease;
 use crate::rules;
 use bytemuck::{Pod, Zeroable};
-use std::any::Any;
-use std::ops::Range;
-use std::rc::Rc;
 use storescope_bytes::decode::Cursor;
 use storescope_bytes::decode::crc::rocketmq_crc32;
-use storescope_bytes::decode::num::{u32_bits, usize_of};
-use storescope_bytes::store::ReadAt;
-use storescope_bytes::store::stripes::{
-    ParallelScan, RecordScanner, RecordTotals, ScanBuffer, ScanProgress, TotalsKind,
-    VerifiedRecordRange,
-};
+use storescope_bytes::decode::num::{java_int, u32_bits, usize_of};
+use storescope_bytes::store::stripes::{RecordScanner, ScanBuffer, ScanProgress};
 use storescope_model::versions::release::{ActiveRules, ReleaseRuleSet as _};
 
 /// Returns the options for checking whether bytes form an intact message, independently of any
@@ -56,6 +49,7 @@ struct SummaryHeader {
     size: u32,
     sys_flag: i32,
     body_crc: u32,
+    tags_code: i32,
     topic_len: u16,
     properties_len: u16,
     excerpt_len: u16,
@@ -71,6 +65,8 @@ const HAS_PROPERTY_CRC: u8 = 2;
 /// The record's index keys are counted, and are the same in every release.
 const HAS_KEY_COUNT: u8 = 4;
 const HAS_TAG: u8 = 8;
+/// See [`OrdinaryRecord::staged_summary`].
+const IS_STAGED: u8 = 16;
 
 /// What is known about an intact record without its body. Its lengths add up, its body has the
 /// stored checksum, and its ports, topic and inner batch are valid.
@@ -83,11 +79,13 @@ pub(crate) struct RecordSummary<'s> {
     hashes: KeyHashes<'s>,
     /// See [`excerpt_of`].
     excerpt: &'s [u8],
+    /// The summary itself.
+    pub(super) encoded: &'s [u8],
 }
 
 impl<'s> RecordSummary<'s> {
     #[inline(always)]
-    fn parse(notes: &'s [u8]) -> Option<Self> {
+    pub(super) fn parse(notes: &'s [u8]) -> Option<Self> {
         let (header, rest) = notes.split_at_checked(size_of::<SummaryHeader>())?;
         let header: &SummaryHeader = bytemuck::try_from_bytes(header).ok()?;
         let len = usize::from(header.topic_len).saturating_add(header.properties_len.into());
@@ -101,31 +99,37 @@ impl<'s> RecordSummary<'s> {
             keys: header.keys.into(),
         };
         let rest = rest.get(size_of_val(hashes.encoded)..)?;
+        let (excerpt, rest) = rest.split_at_checked(header.excerpt_len.into())?;
         Some(Self {
             header,
             texts,
             hashes,
-            excerpt: rest.get(..header.excerpt_len.into())?,
+            excerpt,
+            encoded: notes.get(..notes.len().saturating_sub(rest.len()))?,
         })
     }
 
     /// Yields the consecutive summaries in `notes`.
     #[inline(always)]
-    fn parse_all(mut notes: &'s [u8]) -> impl Iterator<Item = Self> {
+    pub fn parse_all(mut notes: &'s [u8]) -> impl Iterator<Item = Self> {
         std::iter::from_fn(move || {
             let summary = Self::parse(notes)?;
-            notes = notes.get(summary.encoded_len()..)?;
+            notes = notes.get(summary.encoded.len()..)?;
             Some(summary)
         })
     }
 
-    /// Returns the length of the summary itself.
+    /// Returns the length of the record.
     #[inline(always)]
-    fn encoded_len(self) -> usize {
-        size_of::<SummaryHeader>()
-            .saturating_add(self.texts.len())
-            .saturating_add(size_of_val(self.hashes.encoded))
-            .saturating_add(self.excerpt.len())
+    pub fn record_len(self) -> u64 {
+        self.header.size.into()
+    }
+
+    /// Returns the bytes of an op record, and nothing for any other.
+    pub fn op_record(self) -> &'s [u8] {
+        self.excerpt
+            .get(..usize_of(self.record_len()))
+            .unwrap_or_default()
     }
 
     /// Returns the stored checksum of the body.
@@ -218,10 +222,14 @@ impl RecordScanner for IntactRecordScanner {
     }
 
     fn serialize_for_worker(&self) -> String {
-        RUN_TOTALS.scanner.to_owned()
+        "records".to_owned()
     }
 
     fn has_independent_records(&self) -> bool {
+        true
+    }
+
+    fn is_rarely_replayed(&self) -> bool {
         true
     }
 
@@ -274,11 +282,15 @@ fn summarize_record(
     let key_count_byte = u8::try_from(key_count.keys).ok();
     let has_key_count = key_count_byte.is_some() && properties.has_unambiguous_keys();
     let has_crc = has_property_crc(record, frame.total_size, tail.properties);
+    let is_staged = properties.was_staged
+        || message::transaction(head.sys_flag) == Transaction::Commit
+        || !topics::is_producers_topic(tail.topic);
     let flag = |bit, is_set: bool| if is_set { bit } else { 0 };
     let flags = flag(IS_V2, version == MessageVersion::V2)
         | flag(HAS_PROPERTY_CRC, has_crc)
         | flag(HAS_KEY_COUNT, has_key_count)
-        | flag(HAS_TAG, key_count.has_tag);
+        | flag(HAS_TAG, key_count.has_tag)
+        | flag(IS_STAGED, is_staged);
     let excerpt = excerpt_of(bytes, size, tail.topic);
     summaries.extend_from_slice(bytemuck::bytes_of(&SummaryHeader {
         physical_offset: head.physical_offset,
@@ -288,6 +300,7 @@ fn summarize_record(
         size: frame.total_size.cast_unsigned(),
         sys_flag: head.sys_flag,
         body_crc: u32_bits(head.body_crc),
+        tags_code: java_int(properties.tags_code()),
         topic_len: tail.topic.len().try_into().ok()?,
         properties_len: tail.properties.len().try_into().ok()?,
         excerpt_len: excerpt.len().try_into().ok()?,
@@ -329,121 +342,20 @@ fn has_property_crc(record: &[u8], size: i32, properties: &[u8]) -> bool {
         && check_message::check_property_crc(record, size, properties, integrity_options()).is_ok()
 }
 
-const RUN_TOTALS: TotalsKind = TotalsKind {
-    scanner: "records",
-    add_up: add_up_summaries,
-};
-
-fn add_up_summaries(summaries: &[u8]) -> Option<Rc<dyn RecordTotals>> {
-    let records = RecordSummary::parse_all(summaries)
-        .map(|summary| (summary.fields(), summary.texts, summary.hashes));
-    Some(Rc::new(RunTotals::of(records)?))
-}
-
-/// After skipping this much, starting a new replay costs less than fetching the skipped summaries.
-const RESTART_DISTANCE_BYTES: u64 = 4 << 20;
-
-/// A cursor over the summaries of a file's intact records.
-pub(crate) struct RecordSummaries<'f> {
-    file: &'f dyn ReadAt,
-    /// The end of the part of the file that is summarized.
-    end: u64,
-    scan: Option<ParallelScan>,
-    /// The length of the runs whose totals were returned since `scan` last advanced.
-    skipped_bytes: u64,
-    /// The current range of records. Its start moves with the cursor.
-    records: VerifiedRecordRange,
-    /// The position of the cursor in the range's notes.
-    note_at: usize,
-}
-
-impl<'f> RecordSummaries<'f> {
-    /// Starts summarizing the records in `part` of a file. A file without a cache or workers has no
-    /// summaries.
-    pub fn of(file: &'f dyn ReadAt, part: Range<u64>) -> Self {
-        Self {
-            file,
-            end: part.end,
-            skipped_bytes: 0,
-            scan: ParallelScan::start_in_range(file, part, IntactRecordScanner),
-            records: VerifiedRecordRange::default(),
-            note_at: 0,
-        }
-    }
-
-    /// Returns the totals of the run that starts at position `at` and at `log_offset`, if there
-    /// is one. The caller may then continue at `at` or after the run.
-    #[inline(always)]
-    pub fn run_at(&mut self, at: u64, log_offset: i64) -> Option<Rc<RunTotals>> {
-        if at < self.records.stop {
-            return None;
-        }
-        self.find_run(at, log_offset)
-    }
-
-    fn find_run(&mut self, at: u64, log_offset: i64) -> Option<Rc<RunTotals>> {
-        let totals: Rc<dyn Any> = self.file.cached_totals_at(at, &RUN_TOTALS).or_else(|| {
-            // If this is the first scan, the cache learns of the records only now.
-            self.skip_to(at)?;
-            self.file.cached_totals_at(at, &RUN_TOTALS)
-        })?;
-        let run: Rc<RunTotals> = totals.downcast().ok()?;
-        let len = run.record_bytes();
-        if run.log_offsets.start != log_offset || at.saturating_add(len) > self.end {
-            return None;
-        }
-        if self.records.stop <= at {
-            self.skipped_bytes = self.skipped_bytes.saturating_add(len);
-        }
-        Some(run)
-    }
-
-    /// Returns the key hashes of `run`, which starts at position `at`. The caller may then continue
-    /// at `at` or after the run.
-    pub fn key_hashes_of(&mut self, run: &RunTotals, at: u64, with_tags: bool) -> Option<Vec<i32>> {
-        self.skip_to(at)?;
-        let mut hashes = Vec::with_capacity(usize_of(run.index_entries(with_tags).digest.count));
-        for summary in RecordSummary::parse_all(self.records.notes.get(self.note_at..)?) {
-            hashes.extend(summary.hashes.iter(with_tags));
-        }
-        (self.records.stop == at.saturating_add(run.record_bytes())).then_some(hashes)
-    }
-
-    /// Returns the summary of the record at position `at`, if there is one. Each position must be
-    /// higher than the one before.
-    #[inline(always)]
-    pub fn at(&mut self, at: u64) -> Option<RecordSummary<'_>> {
-        if self.records.start != at || self.records.is_empty() {
-            self.skip_to(at)?;
-        }
-        self.next()
-    }
-
-    #[inline(always)]
-    fn next(&mut self) -> Option<RecordSummary<'_>> {
-        let summary = RecordSummary::parse(self.records.notes.get(self.note_at..)?)?;
-        self.note_at = self.note_at.saturating_add(summary.encoded_len());
-        self.records.start = self
-            .records
-            .start
-            .saturating_add(summary.header.size.into());
-        Some(summary)
-    }
-
-    /// Moves the cursor to the record at `at`. Returns `None` if no summarized record starts there.
-    fn skip_to(&mut self, at: u64) -> Option<()> {
-        if self.records.stop <= at {
-            if std::mem::take(&mut self.skipped_bytes) > RESTART_DISTANCE_BYTES {
-                *self = Self::of(self.file, at..self.end);
-            }
-            self.records = self.scan.as_mut()?.range_around(at)?;
-            self.note_at = 0;
-        }
-        while self.records.start < at {
-            self.next()?;
-        }
-        (self.records.start == at).then_some(())
-    }
+/// Adds up consecutive summaries. Returns `None` unless their records form a run.
+pub(super) fn add_up(summaries: &[u8]) -> Option<RunTotals> {
+    RunTotals::of(
+        RecordSummary::parse_all(summaries).map(|summary| OrdinaryRecord {
+            fields: summary.fields(),
+            texts: summary.texts,
+            hashes: summary.hashes,
+            tags_code: summary.header.tags_code.into(),
+            staged_summary: match summary.header.flags & IS_STAGED {
+                0 => &[],
+                _ => summary.encoded,
+            },
+        }),
+    )
 }
 
 #[cfg(test)]

@@ -3,14 +3,12 @@
 //! The result is exactly that of the scan. A run in which anything else happens (a new queue entry,
 //! file, trace step or log line) is declined before any change, and scanned record by record.
 
-use super::steps::STEP_BYTES;
 use super::{FileScan, LogRecovery, RecoveryMode};
 use crate::rules;
 use crate::startup::common::store_log::lines;
 use crate::startup::key_index::lazy_rebuild::RecordPosition;
 use crate::startup::record::run_totals::{QueueTotals, RunTotals};
-use crate::startup::record::summary::RecordSummaries;
-use storescope_bytes::store::stripes::RecordTotals as _;
+use crate::startup::record::summaries::STEP_BYTES;
 
 impl LogRecovery<'_, '_> {
     /// Moves `scan` past `run` and returns true, or changes nothing and returns false.
@@ -33,12 +31,7 @@ impl LogRecovery<'_, '_> {
         // shutdown, messages up to the end of the queues need no dispatch.
         let is_dispatch_done = match self.mode {
             RecoveryMode::Normal => !self.is_past_queue_end(run.last_log_offset),
-            RecoveryMode::Abnormal => self.try_dispatch_queued_run(
-                run,
-                start,
-                &mut scan.scanner.summaries,
-                has_delay_levels,
-            ),
+            RecoveryMode::Abnormal => self.try_dispatch_queued_run(run, start, has_delay_levels),
         };
         if !is_dispatch_done {
             return false;
@@ -69,7 +62,6 @@ impl LogRecovery<'_, '_> {
         &mut self,
         run: &RunTotals,
         start: RecordPosition,
-        summaries: &mut RecordSummaries<'_>,
         has_delay_levels: bool,
     ) -> bool {
         let is_confirmed = !self.broker.settings.waits_for_role()
@@ -78,7 +70,7 @@ impl LogRecovery<'_, '_> {
             && self.has_only_plain_queues()
             && self.broker.store_log.only_counts(&lines::REPEATED)
             && run.queues.iter().all(|queue| self.is_already_queued(queue));
-        if !only_counts_repeats || !self.broker.try_index_run(run, start, summaries) {
+        if !only_counts_repeats || !self.broker.try_index_run(run, start) {
             return false;
         }
         let due_time = &rules::DISPATCH_DELIVER_TIME;
@@ -116,7 +108,7 @@ impl LogRecovery<'_, '_> {
     }
 
     fn is_already_queued(&self, messages: &QueueTotals) -> bool {
-        let needed = self.broker.max_physic_offset_for(messages.last_entry);
+        let needed = self.broker.max_physic_offset_for(messages.last.entry);
         let index = self.broker.queues.find(&messages.topic, messages.id);
         let queue = index.and_then(|index| self.broker.queues.get(index));
         let reaches_last = queue.is_some_and(|queue| needed <= queue.max_physic_offset);

@@ -14,6 +14,7 @@ use crate::startup::record::check_message::InvalidRecord;
 use crate::startup::record::dispatch_request::belongs_to_a_queue;
 use crate::startup::record::log_scanner::record_len;
 use crate::startup::record::reject::RejectReason;
+use crate::startup::record::summaries::STEP_BYTES;
 use storescope_bytes::decode::Cursor;
 use storescope_bytes::decode::num::{long_of, u64_of};
 use storescope_bytes::store::{ReadWindow, StorePath};
@@ -21,10 +22,6 @@ use storescope_model::facts;
 use storescope_model::replay::trace::Change;
 use storescope_model::versions::release::ReleaseRuleSet as _;
 use storescope_model::{Fact, Facts, Finding, Location, Phase, Rule, Severity};
-
-/// The number of message bytes after which the scan starts a new trace step, so that playback can
-/// stop at many points in a large file.
-pub(super) const STEP_BYTES: u64 = 64 << 20;
 
 impl StartupContext<'_> {
     /// Prints a log line whose only value is the path of a commit log file.

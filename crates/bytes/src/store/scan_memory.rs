@@ -6,12 +6,10 @@
 //! compressed to make room. A caller that expects no second scan can turn both off.
 //!
 //! Output that cannot be kept or read back costs only time, because its records are then scanned
-//! again. Their totals have a budget of their own, so that most later scans can skip them.
+//! again. The totals with which later scans pass most records have a budget of their own.
 
-use super::MemoryBudget;
 use crate::decode::num::u64_of;
-use crate::store::stripes::{AddUpRecords, RecordTotals};
-use crate::store::{ScratchFile, TEMP_FILE, TempFileFactory};
+use crate::store::{ScratchFile, TempFileFactory};
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
 use std::io::{self, SeekFrom};
@@ -23,20 +21,44 @@ const RESULT_OVERHEAD_BYTES: u64 = 128;
 const MAX_SPILLED_BYTES: u64 = 1 << 30;
 /// The limit on the number of results in the temporary file, each of which takes a little memory.
 const MAX_SPILLED_RESULTS: u64 = 128 << 10;
-/// The memory that only totals may use. A GiB of log with eight queues needs about 3 MiB. Without a
-/// temporary file they need more, because they cannot take the memory of the output.
-const RESERVED_TOTALS_BYTES: u64 = if TEMP_FILE.is_some() {
-    12 << 20
-} else {
-    48 << 20
-};
+/// The memory for totals. A GiB of log needs about 4 KiB for each queue that has messages in it.
+const TOTALS_BYTES: u64 = 64 << 20;
+/// The memory for output that is rarely replayed. It holds that of about 200,000 records.
+const SPARE_BYTES: u64 = 32 << 20;
+
+/// The remaining cache memory, in bytes, that the files of one store share. Nothing is evicted:
+/// every recovery reads the files in the same order, so eviction would drop each byte before its
+/// next use.
+pub struct MemoryBudget(pub(super) Cell<u64>);
+
+impl MemoryBudget {
+    pub fn new(bytes: u64) -> Self {
+        Self(Cell::new(bytes))
+    }
+
+    /// Takes `bytes` from the budget. Returns false, and takes nothing, if less is left.
+    pub fn try_reserve_bytes(&self, bytes: u64) -> bool {
+        let left = self.0.get().checked_sub(bytes);
+        left.inspect(|left| self.0.set(*left)).is_some()
+    }
+
+    pub(super) fn release_bytes(&self, bytes: u64) {
+        self.0.update(|left| left.saturating_add(bytes));
+    }
+
+    pub(super) fn reduce_to(&self, bytes: u64) {
+        self.0.update(|left| left.min(bytes));
+    }
+}
 
 /// The memory that the recorded scans of one store share.
 pub(super) struct ScanMemory {
     budget: MemoryBudget,
-    totals_budget: MemoryBudget,
-    /// False once totals have not fitted, after which none are computed.
-    has_room_for_totals: Cell<bool>,
+    pub totals_budget: MemoryBudget,
+    /// The part of `budget` that output may take although it is rarely replayed.
+    spare_budget: MemoryBudget,
+    /// True if such output will be replayed after all.
+    expects_replay: Cell<bool>,
     /// Whether output that exceeds the budget is worth compressing or spilling.
     keeps_overflow: Cell<bool>,
     /// The output that has not been compressed yet, oldest first.
@@ -47,7 +69,7 @@ pub(super) struct ScanMemory {
 
 /// A scanner's output for one range of records.
 #[derive(Clone)]
-pub(super) struct RecordedNotes(Rc<RefCell<StoredBytes>>);
+pub struct RecordedNotes(Rc<RefCell<StoredBytes>>);
 
 enum StoredBytes {
     Plain(Box<[u8]>),
@@ -81,8 +103,9 @@ impl ScanMemory {
         });
         Self {
             budget: MemoryBudget::new(capacity),
-            totals_budget: MemoryBudget::new(RESERVED_TOTALS_BYTES),
-            has_room_for_totals: Cell::new(true),
+            totals_budget: MemoryBudget::new(TOTALS_BYTES),
+            spare_budget: MemoryBudget::new(SPARE_BYTES),
+            expects_replay: Cell::new(false),
             keeps_overflow: Cell::new(true),
             plain: RefCell::default(),
             spill: spill.into(),
@@ -92,7 +115,7 @@ impl ScanMemory {
     /// Reduces the free memory to what about a million records need when they are compressed.
     pub(crate) fn conserve(&self) {
         self.budget.reduce_to(32 << 20);
-        self.totals_budget.reduce_to(4 << 20);
+        self.spare_budget.reduce_to(0);
     }
 
     /// Chooses whether output that exceeds the budget is kept or discarded.
@@ -118,35 +141,16 @@ impl ScanMemory {
         Some(kept)
     }
 
-    /// Adds up the output that `notes` returns. Returns `None` if there is no room for the totals.
-    pub(crate) fn keep_totals<N: AsRef<[u8]>>(
-        &self,
-        add_up: AddUpRecords,
-        notes: impl FnOnce() -> Option<N>,
-    ) -> Option<Rc<dyn RecordTotals>> {
-        if !self.has_room_for_totals.get() {
-            return None;
-        }
-        let totals = add_up(notes()?.as_ref())?;
-        let bytes = totals.memory_bytes();
-        let fits = self.totals_budget.try_reserve_bytes(bytes) || self.try_take_from_output(bytes);
-        self.has_room_for_totals.set(fits);
-        fits.then_some(totals)
+    pub fn expect_replay(&self) {
+        self.expects_replay.set(true);
     }
 
-    /// Reserves memory that output could use, and compresses output to free it. This needs the
-    /// temporary file, because later output would otherwise have no room and be scanned again.
-    fn try_take_from_output(&self, bytes: u64) -> bool {
-        if self.spill.borrow().is_none() {
-            return false;
-        }
-        while !self.budget.try_reserve_bytes(bytes) {
-            let Some(oldest) = self.plain.borrow_mut().pop_front() else {
-                return false;
-            };
-            self.budget.release_bytes(oldest.compress());
-        }
-        true
+    /// Like [`Self::keep`], for output that is rarely replayed. That of a small log is kept, so
+    /// that it is read exactly once.
+    pub fn keep_if_spare(&self, notes: &[u8]) -> Option<RecordedNotes> {
+        let needed = u64_of(notes.len()).saturating_add(RESULT_OVERHEAD_BYTES);
+        let is_kept = self.expects_replay.get() || self.spare_budget.try_reserve_bytes(needed);
+        is_kept.then(|| self.keep(notes))?
     }
 
     fn spill(&self, notes: &[u8]) -> Option<RecordedNotes> {
@@ -178,11 +182,6 @@ impl Spill {
 impl RecordedNotes {
     fn new(stored: StoredBytes) -> Self {
         Self(Rc::new(RefCell::new(stored)))
-    }
-
-    /// Returns true if the output is in the temporary file.
-    pub(crate) fn is_spilled(&self) -> bool {
-        matches!(*self.0.borrow(), StoredBytes::Spilled { .. })
     }
 
     /// Returns a copy of the output, or `None` if it cannot be read back.
@@ -239,30 +238,14 @@ mod tests {
         assert_eq!(kept.count(), 2);
     }
 
-    struct LargeTotals;
-
-    impl RecordTotals for LargeTotals {
-        fn record_bytes(&self) -> u64 {
-            1
-        }
-
-        fn memory_bytes(&self) -> u64 {
-            RESERVED_TOTALS_BYTES / 12
-        }
-    }
-
     #[test]
-    fn totals_displace_output_only_if_there_is_a_temporary_file() {
-        for (temp_file, expected) in [(None, 12), (crate::store::TEMP_FILE, 13)] {
-            let memory = ScanMemory::new(2 << 20, temp_file);
-            let notes = vec![7; 3 << 19];
-            let kept = memory.keep(&notes).unwrap();
-            let keep = |_| memory.keep_totals(|_| Some(Rc::new(LargeTotals)), || Some(&notes));
-            assert_eq!((0..100).map_while(keep).count(), expected);
-            assert!(kept.to_vec().unwrap() == notes);
-            let after_full = memory.keep_totals(|_| panic!("added up"), || Some(&notes));
-            assert!(after_full.is_none());
-        }
+    fn output_that_is_rarely_replayed_is_not_spilled_unless_a_replay_is_announced() {
+        let memory = ScanMemory::new(2 * SPARE_BYTES, crate::store::TEMP_FILE);
+        let notes = vec![7; SPARE_BYTES as usize / 3];
+        let count = || (0..10).filter_map(|_| memory.keep_if_spare(&notes)).count();
+        assert_eq!(count(), 2);
+        memory.expect_replay();
+        assert_eq!(count(), 10);
     }
 
     #[test]

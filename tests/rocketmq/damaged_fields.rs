@@ -1,0 +1,137 @@
+//! A flipped bit that no checksum covers is found through the queue, and the repair undoes it.
+
+use crate::store::passes::{Message, QUEUES};
+use crate::support::incidents::LOG;
+use rayon::prelude::*;
+use std::ops::Range;
+use std::rc::Rc;
+use storescope_bytes::store::{Store, StorePath, read_range};
+use storescope_engine::Analysis;
+use storescope_model::Severity;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::edit;
+use storescope_model::result::advice::AdvisedAction;
+
+const DAMAGED_MESSAGE: u64 = 403;
+const QUEUE: &str = "consumequeue/Orders/3/00000000000000000000";
+
+/// A healthy store, and where the message to damage is in its log.
+struct Files {
+    files: Vec<(String, Vec<u8>)>,
+    record: Range<usize>,
+}
+
+impl Files {
+    fn new(is_crashed: bool, tags: &[&str]) -> Self {
+        let (mut log, mut record) = (Vec::new(), 0..0);
+        let mut queues = vec![Vec::new(); QUEUES as usize];
+        for number in 0..800 {
+            let mut message = Message::numbered(number, log.len() as u64);
+            let tag = tags[message.queue_offset as usize % tags.len()];
+            message.properties += &format!("TAGS\x01{tag}");
+            let hash = tag
+                .bytes()
+                .fold(0i64, |hash, byte| hash * 31 + i64::from(byte));
+            let bytes = message.encode();
+            let entry = [
+                &message.log_offset.to_be_bytes()[..],
+                &bytes[..4],
+                &hash.to_be_bytes(),
+            ];
+            queues[message.queue as usize].extend(entry.concat());
+            if number == DAMAGED_MESSAGE {
+                record = log.len()..log.len() + bytes.len();
+            }
+            log.extend(bytes);
+        }
+        log.resize(1 << 20, 0);
+        let mut files = vec![(LOG.to_owned(), log)];
+        for (id, mut queue) in queues.into_iter().enumerate() {
+            queue.resize(4000, 0);
+            files.push((format!("consumequeue/Orders/{id}/{:020}", 0), queue));
+        }
+        files.extend(is_crashed.then(|| ("abort".to_owned(), Vec::new())));
+        Self { files, record }
+    }
+
+    fn with_flipped_bit(&self, file: &str, at: usize, bit: u8) -> Analysis {
+        let mut store = Store::new("store");
+        for (path, mut bytes) in self.files.clone() {
+            if path == file {
+                bytes[at] ^= 1 << bit;
+            }
+            store.insert(StorePath::new(&path), Rc::new(bytes));
+        }
+        let options = RecoveryOptions {
+            release: Some("rocketmq-4.9.7".into()),
+            ..RecoveryOptions::default()
+        };
+        Analysis::from_files(store, &options, &mut drop).unwrap()
+    }
+
+    fn assert_restored(&self, file: &str, at: usize, bit: u8) {
+        let analysis = self.with_flipped_bit(file, at, bit);
+        let place = format!("bit {bit} of byte {at} in {file}, record {:?}", self.record);
+        let action = analysis.diagnosis(&mut drop).unwrap().action();
+        assert_eq!(action, AdvisedAction::Repair, "{place}");
+        let steps = Vec::from_iter(analysis.plans(&mut drop).unwrap()[0].steps().cloned());
+        let repaired = edit::apply(analysis.store(), &steps).unwrap();
+        let (_, original) = self.files.iter().find(|(path, _)| path == file).unwrap();
+        let now = read_range(
+            repaired.get(&StorePath::new(file)).unwrap(),
+            0..original.len() as u64,
+        );
+        assert!(now.unwrap() == *original, "{place}");
+    }
+}
+
+#[test]
+fn a_flipped_bit_in_a_header_or_a_tag_is_corrected() {
+    for is_crashed in [false, true] {
+        let files = Files::new(is_crashed, &["paid", "sent"]);
+        let Range { start, end } = files.record;
+        let (queue_id, queue_offset, log_offset) = (12..16, 20..28, 28..36);
+        let header = queue_id
+            .chain(queue_offset)
+            .chain(log_offset)
+            .map(|at| start + at);
+        let topic = start + 88 + 848 + 1..start + 88 + 848 + 7;
+        let tag = end - "TAGS\x01paid".len()..end;
+        let places = Vec::from_iter(header.chain(topic).chain(tag));
+        places
+            .into_par_iter()
+            .for_each(|at| files.assert_restored(LOG, at, at as u8 % 3));
+    }
+}
+
+#[test]
+fn a_flipped_bit_in_a_tags_code_is_corrected_in_the_queue() {
+    let files = Files::new(true, &["paid", "sent"]);
+    let tags_code = DAMAGED_MESSAGE as usize / QUEUES as usize * 20 + 12;
+    for at in tags_code + 1..tags_code + 8 {
+        files.assert_restored(QUEUE, at, 0);
+    }
+}
+
+/// One bit separates these tags, and also their hashes.
+#[test]
+fn a_tag_that_either_side_explains_is_reported_and_left_alone() {
+    let files = Files::new(true, &["b", "c"]);
+    let analysis = files.with_flipped_bit(LOG, files.record.end - 1, 0);
+    assert!(analysis.plans(&mut drop).unwrap()[0].is_unrepaired());
+    let outcome = analysis.outcome(&mut drop).unwrap();
+    assert!(outcome.findings.iter().any(|it| it.id == "tag-in-doubt"));
+}
+
+#[test]
+fn check_reports_a_flipped_queue_id_once_and_under_the_right_queue() {
+    let files = Files::new(false, &["paid"]);
+    let analysis = files.with_flipped_bit(LOG, files.record.start + 12, 0);
+    let mut findings = analysis.check(&mut drop).unwrap().findings;
+    findings.retain(|finding| finding.severity < Severity::Info);
+    let [finding] = &findings[..] else {
+        panic!("{findings:?}");
+    };
+    assert_eq!(finding.id, "field-damaged");
+    assert_eq!(finding.facts.get("queue").unwrap().to_string(), "Orders/3");
+}
