@@ -190,6 +190,7 @@ pub fn open_listed(files: Store, options: &RecoveryOptions) -> Result<Analysis, 
     let analysis = with_read_progress(|progress| Analysis::from_files(files, options, progress))
         .map_err(|error| error.to_string())?;
     failed_reads::watch(analysis.store());
+    crate::progress::expect_to_read(analysis.store().bytes());
     queue_notes_about_input(analysis.opened(), options);
     Ok(analysis)
 }
