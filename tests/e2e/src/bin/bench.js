@@ -21,9 +21,9 @@
     bench.longestTask = Math.max(bench.longestTask, ...tasks.getEntries().map((task) => task.duration));
   }).observe({ type: "longtask" });
 
-  // When the workers first sent the outcome, any plans, even quick ones, and the end of the verification.
+  // When the workers first sent the outcome, the complete plans, and the end of the verification.
   const onmessage = Object.getOwnPropertyDescriptor(Worker.prototype, "onmessage").set;
-  const starts = { outcome: /\{"Recovered"/, plans: /"answer":\{("Plans"|"QuickPlans":\[)/, verified: /"Verified"/ };
+  const starts = { outcome: /\{"Recovered"/, plans: /"answer":\{"Plans"/, verified: /"Verified"/ };
   Object.defineProperty(Worker.prototype, "onmessage", {
     set(handler) {
       onmessage.call(this, handler && ((event) => {

@@ -10,9 +10,7 @@ const ROUNDS: usize = 5;
 fn main() -> Result<()> {
     let arguments: Vec<String> = env::args().skip(1).collect();
     match arguments.iter().map(String::as_str).collect::<Vec<_>>()[..] {
-        ["advice", name, store, seconds, gib] => {
-            measure_advice(name, Path::new(store), seconds.parse()?, gib.parse()?)
-        }
+        ["advice", name, store, gib] => measure_advice(name, Path::new(store), gib.parse()?),
         ["log", name, store, settings] => measure_long_log(name, Path::new(store), settings),
         ["incident", store] => measure_default_store(Path::new(store)),
         ["large", store, small] => measure_large_stores(Path::new(store), Path::new(small)),
@@ -20,13 +18,12 @@ fn main() -> Result<()> {
             measure_many_partitions(Path::new(store), Path::new(tar))?;
             measure_many_queues(Path::new(queues))
         }
-        _ => Err("bench advice NAME STORE SECONDS GIB | log NAME STORE SETTINGS | incident STORE | large STORE STORE | many STORE TAR STORE".into()),
+        _ => Err("bench advice NAME STORE GIB | log NAME STORE SETTINGS | incident STORE | large STORE STORE | many STORE TAR STORE".into()),
     }
 }
 
-/// Compares the CPU time until the page's first advice with that of `recover --quick`, plus a bare
-/// read of the `gib` that it reads.
-fn measure_advice(name: &str, store: &Path, recover_seconds: f64, gib: f64) -> Result<()> {
+/// Compares the CPU time until the page's complete advice with that of a bare read of its `gib`.
+fn measure_advice(name: &str, store: &Path, gib: f64) -> Result<()> {
     let visit = Visit::first_screen("")?;
     let before = cpu_seconds_once_idle();
     let visit = visit.with(store)?;
@@ -41,11 +38,11 @@ fn measure_advice(name: &str, store: &Path, recover_seconds: f64, gib: f64) -> R
     let before = cpu_seconds_once_idle();
     visit.number(&format!("bareRead({gib})"))?;
     let bare = usage::cpu_seconds() - before;
-    let ratio = advice / (recover_seconds + bare);
+    let ratio = advice / bare;
     println!("| {name}: a bare read in the browser | {bare:.1} CPU-seconds | |");
     println!("| {name}: the page's Timeline | {timeline:.1} CPU-seconds | |");
     println!(
-        "| {name}: the page's first advice | {advice:.1} CPU-seconds, {memory} MiB, {ratio:.2}× | 800 MiB, 2× |"
+        "| {name}: the page's advice | {advice:.1} CPU-seconds, {memory} MiB, {ratio:.2}× | 600 MiB, 1.5× |"
     );
     Ok(())
 }

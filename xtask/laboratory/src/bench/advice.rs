@@ -1,10 +1,11 @@
 //! Measures what the advice costs on stores of 1 and 10 GiB that real brokers wrote: on the command
-//! line beside the broker's recovery, and in the page beside a bare read.
+//! line beside the broker's recovery and a bare read, and in the page beside a bare read.
 
 use super::brokers::{RealBroker, Workload};
-use super::{ROUNDS, cost::Cost, in_browser, median, stores};
-use crate::{Result, oracle::Broker};
-use std::path::Path;
+use super::stores::{self, Store};
+use super::{ROUNDS, cost::Cost, in_browser, median, plain_read};
+use crate::{Result, oracle::Broker, workspace};
+use std::{fs, path::Path};
 
 /// Prints the rows for both sizes of each broker's store.
 pub fn run(storescope: &Path, with_page: bool) -> Result<()> {
@@ -36,47 +37,68 @@ pub fn run(storescope: &Path, with_page: bool) -> Result<()> {
 fn measure(storescope: &Path, real: &RealBroker, name: &str, with_page: bool) -> Result<()> {
     let crashed = real.crashed_store()?;
     let damaged = stores::with_recent_zeroed_page(&crashed)?;
-    let (mut of_broker, mut of_crashed, mut of_damaged) = (Vec::new(), Vec::new(), Vec::new());
-    let mut of_guard = Vec::new();
+    let run = |arguments, store| Cost::of_storescope(storescope, arguments, store);
+    let rows: [(&str, &dyn Fn() -> Result<Cost>); 7] = [
+        ("a bare read", &|| Cost::of_bare_read(&crashed)),
+        ("`guard`", &|| run("guard", &crashed)),
+        ("`recover`", &|| run("recover", &crashed)),
+        ("one page zeroed, `recover`", &|| run("recover", &damaged)),
+        ("one page zeroed, `losses --after-repair`", &|| {
+            run("losses --after-repair", &damaged)
+        }),
+        ("one page zeroed, `export --lost --after-repair`", &|| {
+            run("export --lost --after-repair", &damaged)
+        }),
+        ("one page zeroed, `repair --in-place`", &|| {
+            repair_and_revert(storescope, &damaged)
+        }),
+    ];
+    let (mut of_broker, mut runs) = (Vec::new(), rows.map(|_| Vec::new()));
     for _ in 0..ROUNDS {
-        of_guard.push(Cost::of_storescope(storescope, "guard", &crashed)?);
-        of_damaged.push(Cost::of_storescope(
-            storescope,
-            "recover --quick",
-            &damaged,
-        )?);
+        plain_read(&crashed.log)?;
         of_broker.push(real.recovery_cpu_seconds(&crashed)?);
-        of_crashed.push(Cost::of_storescope(
-            storescope,
-            "recover --quick",
-            &crashed,
-        )?);
+        for ((_, measure), runs) in rows.iter().zip(&mut runs) {
+            runs.push(measure()?);
+        }
     }
-    let broker_seconds = median(of_broker);
-    println!("| {name}, the broker's recovery | {broker_seconds:.1} CPU-seconds | |");
-    let guard = Cost::typical(&of_guard);
-    let (seconds, ratio) = (guard.cpu_seconds, guard.cpu_seconds / broker_seconds);
-    println!("| {name}, after a crash: `guard` | {seconds:.1} CPU-seconds, {ratio:.2}× | 0.5× |");
-    for (state, store, runs, limit) in [
-        ("after a crash", crashed, of_crashed, 1),
-        ("with one page zeroed", damaged, of_damaged, 2),
-    ] {
-        let (name, cost) = (format!("{name}, {state}"), Cost::typical(&runs));
-        let ratio = cost.cpu_seconds / broker_seconds;
-        println!("| {name}: `recover --quick` | {cost}, {ratio:.2}× | 300 MiB, {limit}× |");
-        let complete = Cost::of_storescope(storescope, "recover", &store)?;
-        println!("| {name}: `recover` | {complete} | |");
-        let [seconds, gib] = [cost.cpu_seconds, cost.gib_read].map(|figure| figure.to_string());
-        let arguments = [
-            "advice".as_ref(),
-            name.as_ref(),
-            &*store.folder,
-            seconds.as_ref(),
-            gib.as_ref(),
-        ];
+    let (broker, costs) = (median(of_broker), runs.map(|runs| Cost::typical(&runs)));
+    let [bare_read, ..] = costs.each_ref().map(|cost| cost.cpu_seconds);
+    println!("| {name}: the broker's recovery | {broker:.1} CPU-seconds | |");
+    for ((label, _), cost) in rows.iter().zip(costs) {
+        let [to_broker, to_read] = [broker, bare_read].map(|other| cost.cpu_seconds / other);
+        println!(
+            "| {name}: {label} | {cost}, {to_broker:.2}× the broker, {to_read:.2}× a bare read | |"
+        );
+    }
+    for (state, store) in [("undamaged", crashed), ("one page zeroed", damaged)] {
+        let (name, gib) = (format!("{name}, {state}"), real.log_gib().to_string());
         if with_page {
+            let arguments = [
+                "advice".as_ref(),
+                name.as_ref(),
+                &*store.folder,
+                gib.as_ref(),
+            ];
             in_browser(storescope, "bench", &arguments)?;
         }
     }
     Ok(())
+}
+
+/// Measures the repair of the only copy, and then restores the damage.
+fn repair_and_revert(storescope: &Path, store: &Store) -> Result<Cost> {
+    let undo = workspace::target_dir()?.join("bench/undo.zip");
+    let run = |options: &str| {
+        let mut program = std::process::Command::new(storescope);
+        program
+            .arg("repair")
+            .arg(&store.folder)
+            .args(options.split(' '))
+            .arg(&undo);
+        Cost::of(&mut program, store, &[0, 1])
+    };
+    let cost = run("--replicas 1 --in-place --undo")?;
+    run("--revert")?;
+    fs::remove_file(&undo)?;
+    Ok(cost)
 }

@@ -51,6 +51,10 @@ impl RealBroker {
         })
     }
 
+    pub fn log_gib(&self) -> f64 {
+        self.workload.log_mib as f64 / 1024.0
+    }
+
     /// Returns the store that this broker leaves when it is killed after its workload.
     pub fn crashed_store(&self) -> Result<Store> {
         let Workload {

@@ -3,25 +3,22 @@
 use super::{median, plain_read, stores::Store, wait_for_peak_memory};
 use crate::{Result, usage};
 use std::process::{Command, Stdio};
-use std::{fmt, fs, path::Path};
+use std::{fmt, fs, path::Path, time::Instant};
 
 /// The reads, CPU time and peak memory of one run.
 pub struct Cost {
     pub gib_read: f64,
     pub cpu_seconds: f64,
+    pub elapsed_seconds: f64,
     pub memory_mib: u64,
 }
 
 impl Cost {
     /// Runs a command and discards its standard output. It must exit with one of the
-    /// `expected_statuses`. A log that the command may read entirely is first put in the page
-    /// cache.
+    /// `expected_statuses`. The log is first put in the page cache, as far as that holds it.
     pub fn of(command: &mut Command, store: &Store, expected_statuses: &[i32]) -> Result<Self> {
-        const MAX_CACHED_BYTES: u64 = 4 << 30;
-        let sizes = store.log.iter().map(|file| Ok(fs::metadata(file)?.len()));
-        if sizes.sum::<Result<u64>>()? <= MAX_CACHED_BYTES {
-            plain_read(&store.log)?;
-        }
+        plain_read(&store.log)?;
+        let started = Instant::now();
         let read_before = bytes_read()?;
         let cpu_before = usage::of_children()?.cpu_time;
         let (status, memory_kib) = wait_for_peak_memory(command.stdout(Stdio::null()).spawn()?)?;
@@ -34,8 +31,14 @@ impl Cost {
         Ok(Self {
             gib_read: (bytes_read()? - read_before) / f64::from(1 << 30),
             cpu_seconds: (usage::of_children()?.cpu_time - cpu_before).as_secs_f64(),
+            elapsed_seconds: started.elapsed().as_secs_f64(),
             memory_mib: memory_kib.div_ceil(1024),
         })
+    }
+
+    /// Reads the log with `cat`.
+    pub fn of_bare_read(store: &Store) -> Result<Self> {
+        Self::of(Command::new("cat").args(&store.log), store, &[0])
     }
 
     /// Runs storescope on a store.
@@ -51,6 +54,7 @@ impl Cost {
         Self {
             gib_read: median(runs.iter().map(|run| run.gib_read).collect()),
             cpu_seconds: median(runs.iter().map(|run| run.cpu_seconds).collect()),
+            elapsed_seconds: median(runs.iter().map(|run| run.elapsed_seconds).collect()),
             memory_mib: runs.iter().map(|run| run.memory_mib).fold(0, u64::max),
         }
     }
@@ -60,8 +64,8 @@ impl fmt::Display for Cost {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(
             f,
-            "{:.1} CPU-seconds, {:.1} GiB read, {} MiB",
-            self.cpu_seconds, self.gib_read, self.memory_mib
+            "{:.1} CPU-seconds in {:.1} s, {:.1} GiB read, {} MiB",
+            self.cpu_seconds, self.elapsed_seconds, self.gib_read, self.memory_mib
         )
     }
 }

@@ -18,13 +18,13 @@ pub fn run(storescope: &Path) -> Result<()> {
     measure(
         "GiB of RocketMQ log, one page zeroed",
         [1, 4],
-        "recover --quick",
+        "recover",
         |gib| stores::with_zeroed_page(&stores::rocketmq(gib)?),
     )?;
     measure(
         "GiB of Kafka log, one page zeroed",
         [1, 4],
-        "recover --quick",
+        "recover",
         |gib| stores::with_zeroed_page(&stores::kafka(gib)?),
     )?;
     measure(
@@ -36,7 +36,7 @@ pub fn run(storescope: &Path) -> Result<()> {
     measure(
         "sparse log files with ten times as many queues",
         [50, 500],
-        "recover --quick",
+        "recover",
         stores::many_log_files,
     )?;
     measure(
