@@ -3,6 +3,8 @@
 #[cfg(unix)]
 mod actions;
 #[cfg(unix)]
+mod agreement;
+#[cfg(unix)]
 mod all_clear;
 #[cfg(unix)]
 mod all_clear_rules;
