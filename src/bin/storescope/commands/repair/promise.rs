@@ -12,6 +12,7 @@ use crate::store_writer::{Error, UndoFile};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use storescope::types::SimulationError;
+use storescope_advice::Assumption;
 use storescope_engine::Analysis;
 use storescope_language::{Language, keys};
 use storescope_model::Finding;
@@ -40,6 +41,9 @@ pub struct Promise {
     /// True if the plan deletes messages to free a full disk.
     #[serde(default)]
     pub frees_space: bool,
+    /// True if the advised steps assumed that there is nothing to restore from.
+    #[serde(default)]
+    pub lacks_copy: bool,
     /// The number of intact messages in the edited files after the repair. It is `None` until they
     /// have been counted, and in the undo files of earlier releases.
     #[serde(default)]
@@ -58,6 +62,8 @@ impl Promise {
         let options = analysis.options_with_plan(plan);
         let notes =
             Language::ALL.map(|language| (language.tag().to_owned(), notes(choice, language)));
+        let diagnosis = analysis.diagnosis(&mut drop).map_err(Error::other)?;
+        let mut questions = diagnosis.questions().iter();
         Ok(Self {
             number: choice.number,
             steps: plan.steps().cloned().collect(),
@@ -66,6 +72,7 @@ impl Promise {
             user_lost: Self::user_lost_by(plan),
             frees_readers: !plan.stops_reader(),
             frees_space: plan.space_release().is_some(),
+            lacks_copy: questions.any(|question| question.assumption == Assumption::NoCopy),
             intact_messages: None,
             all_nodes: None,
             notes: notes.into(),

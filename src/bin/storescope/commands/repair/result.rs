@@ -76,6 +76,10 @@ impl RepairResult {
             // A given usage is that from before the repair, so the disk is measured instead.
             (args.options.disk_usage, options.disk_usage) = (None, None);
         }
+        if self.promise.lacks_copy {
+            // The closing advice continues the steps, so it keeps their assumption.
+            (args.options.has_no_backup, options.has_no_backup) = (true, true);
+        }
         if let WrittenTo::Copy { folder, .. } = &self.place {
             args.paths = vec![folder.clone()];
         }
