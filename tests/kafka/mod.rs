@@ -9,6 +9,8 @@ mod filler_commands;
 mod ids;
 #[cfg(unix)]
 mod lost_metadata;
+#[cfg(unix)]
+mod one_answer;
 mod plans;
 #[cfg(unix)]
 mod readiness;

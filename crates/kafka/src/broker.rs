@@ -369,20 +369,6 @@ impl broker::StoreAnalyzer for Kafka {
 }
 
 impl broker::RepairProposer for Kafka {
-    fn newer_format_in_old_files(
-        &self,
-        store: &Store,
-        options: &RecoveryOptions,
-    ) -> Result<Option<Finding>, ReadError> {
-        // The startup has already reported a version that does not exist.
-        let Ok((release, _)) = Release::choose(options.release.as_deref(), store, detect_release)
-        else {
-            return Ok(None);
-        };
-        let format = open::newer_formats::find_newer_format_in_old_segments(store, &release)?;
-        Ok(format.map(|format| format.into_finding(release::BROKER_INFO.name, &release.asked)))
-    }
-
     fn required_repair(
         &self,
         store: &Store,

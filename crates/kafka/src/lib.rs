@@ -13,6 +13,7 @@
 //! | `release` | the supported releases and how their behaviour differs |
 //! | `options` | the broker and topic settings |
 //! | `startup` | the broker's startup procedures |
+//! | `survey` | the intact batches, the damage and the wrong index entries of each segment |
 //! | `known_lines` | the meaning of the broker's log lines and exceptions |
 //! | `contents` | browsing batches, records and index entries |
 //! | `open` | recognising and validating a log directory in the input files |
@@ -50,6 +51,7 @@ mod repairs;
 mod rules;
 mod salvage;
 mod startup;
+mod survey;
 #[cfg(test)]
 mod tests;
 mod topics;

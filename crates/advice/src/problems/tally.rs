@@ -6,7 +6,7 @@ use std::rc::Rc;
 use storescope_bytes::decode::num::long_of;
 use storescope_bytes::store::StorePath;
 use storescope_model::result::destruction::DestructionRules;
-use storescope_model::result::losses::{Loss, LossFate, Slot};
+use storescope_model::result::losses::{Loss, LossEvidence, LossFate, Slot};
 use storescope_model::result::problem::Cost;
 
 /// Further damage in a log counts as a part of the nearest known damage.
@@ -30,6 +30,9 @@ pub(super) struct Share {
     pub first: Loss,
     pub offsets: Range<i64>,
     pub cost: Cost,
+    /// True if some of the missing offsets of a partition are taken for transaction markers or
+    /// aborted records. They may have held a user's.
+    has_presumed_kinds: bool,
 }
 
 impl Share {
@@ -38,6 +41,7 @@ impl Share {
             first: loss.clone(),
             offsets: offsets_in_log(loss),
             cost: Cost::default(),
+            has_presumed_kinds: false,
         }
     }
 
@@ -47,6 +51,10 @@ impl Share {
         }
         self.extend_to(&offsets_in_log(loss));
         self.cost.add_loss(loss);
+        self.has_presumed_kinds |= matches!(loss.slot, Slot::Partition { .. })
+            && loss.evidence >= LossEvidence::Gap
+            && !loss.is_user_message();
+        self.cost.is_lower_bound |= self.has_presumed_kinds && self.cost.lost() > 0;
         self
     }
 

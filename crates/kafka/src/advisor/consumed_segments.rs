@@ -111,8 +111,7 @@ fn consumed_offsets<'l>(
         return Ok(Vec::new());
     }
     // These include the commits that the startup truncates.
-    let on_disk =
-        consumer_offsets::committed_offset_ranges(store, options, loaded.policy.coordinator)?;
+    let on_disk = consumer_offsets::committed_offset_ranges(store, loaded.policy.coordinator)?;
     let committed = offsets.committed_offsets();
     let mut readers: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
     for row in &offsets.groups {

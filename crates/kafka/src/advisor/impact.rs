@@ -2,6 +2,7 @@
 //! replication role of each affected partition.
 
 use super::expiry::assess_expiry;
+use super::kept_faults::KeptFaults;
 use super::segments::{SegmentChecks, gap_finding};
 use super::{
     LOG_SHORT, LossScanResult, METADATA_TRUNCATED, claims, forgotten_topics_finding,
@@ -57,7 +58,9 @@ pub(super) fn assess_impact(
     let expiry = assess_expiry(trial, loaded, &forecast, &offsets)?;
     let offsets = partitions.offsets_after_refetch(offsets);
     let effects = partitions.side_effects(&scan, &offsets, &forecast)?;
-    let segments = partitions.check_segments(&scan, &forecast)?;
+    let damaged = partitions.with_reported_damage(&scan);
+    let segments = partitions.check_segments(&damaged, &forecast)?;
+    let kept = KeptFaults::find(trial, loaded, &damaged, &segments.mismatched)?;
     let deletes = forecast.log_files_deleted() > 0 && !recovery.outcome.end.fails();
     let mut deletions = match trial.time_ms.filter(|_| deletes) {
         Some(time_ms) => segments.early_deletions(time_ms),
@@ -75,6 +78,7 @@ pub(super) fn assess_impact(
             .into_iter()
             .filter(|_| deletes && cost_of_downtime.is_some()),
     );
+    let required_repair = required_repair.or_else(|| kept.index_repair());
     let outcome = &recovery.outcome;
     let reported = outcome.findings.iter().chain(&offsets.findings);
     let history = history::summarize(reported.clone().chain(&expiry.doubt));
@@ -93,7 +97,9 @@ pub(super) fn assess_impact(
         .chain(of_known_topics)
         .chain(premises::no_space_finding(trial.edited, outcome))
         .chain(forgotten_topics_finding(trial, loaded))
-        .chain(segments.into_findings());
+        .chain(scan.problems.lost_commits.finding())
+        .chain(segments.into_findings())
+        .chain(kept.into_findings());
     let (resolved, findings) =
         findings.partition(|finding| partitions.is_resolved_by_replication(finding));
 
@@ -188,9 +194,21 @@ impl<'t> AffectedPartitions<'t> {
             .map_or(ReplicationRole::Unknown, |log| log.replication)
     }
 
+    /// Returns the partitions whose damage the losses or a stuck consumer already show.
+    fn with_reported_damage(&self, scan: &LossScanResult) -> BTreeSet<StorePath> {
+        let problems = &scan.problems;
+        let unlisted = problems.unlisted.iter().chain(&problems.kept_by_followers);
+        let blocked = (problems.blocked_partitions.iter()).filter(|_| scan.blocking > 0);
+        let listed = self.lost.iter().chain(&self.refetched).chain(blocked);
+        (listed
+            .cloned()
+            .chain(unlisted.map(repairs::partition_dir_of)))
+        .collect()
+    }
+
     fn check_segments(
         &self,
-        scan: &LossScanResult,
+        damaged: &BTreeSet<StorePath>,
         forecast: &RetentionForecast,
     ) -> Result<SegmentChecks, ReadError> {
         let trial = self.trial;
@@ -203,14 +221,7 @@ impl<'t> AffectedPartitions<'t> {
         )?;
         checks.gaps.extend(self.gaps.clone());
         // Damage to a segment explains why its index does not match, and is reported already.
-        let problems = &scan.problems;
-        let unlisted = problems.unlisted.iter().chain(&problems.kept_by_followers);
-        let unlisted = BTreeSet::from_iter(unlisted.map(repairs::partition_dir_of));
-        let damaged = [&self.lost, &self.refetched, &unlisted];
-        checks.mismatches.retain(|dir, _| {
-            let is_blocked = scan.blocking > 0 && problems.blocked_partitions.contains(dir);
-            !is_blocked && !damaged.iter().any(|partitions| partitions.contains(dir))
-        });
+        checks.mismatches.retain(|dir, _| !damaged.contains(dir));
         Ok(checks)
     }
 

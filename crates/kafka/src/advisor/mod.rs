@@ -6,6 +6,7 @@ mod consumed_segments;
 mod destruction;
 mod expiry;
 mod impact;
+mod kept_faults;
 mod known_topics;
 mod other_nodes;
 mod premises;
@@ -15,12 +16,12 @@ mod served;
 
 use super::analysis::consumer::{LoadedBroker, ServedPartition};
 use super::analysis::losses::{self, ConsumerVisibleProblems};
-use super::analysis::offset_evidence::InputSegment;
 use super::analysis::stray;
 use super::analysis::tiered::{self, DamagedRemoteMetadata, HiddenRemoteRecords};
 use super::format::layout;
 use super::{consumer_offsets, rehearsal, repairs};
 use crate::ids;
+use crate::survey::segments::{InputSegment, input_segments};
 use crate::topics;
 use storescope_bytes::decode::num::u64_of;
 use storescope_model::broker::advisor::{
@@ -67,7 +68,7 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
             .iter()
             .filter(|log| !log.is_stray && !topics::is_internal(&log.name.topic));
         for log in user_logs {
-            let segments = losses::input_segments(original, loaded.policy.read_mode, &log.dir)?;
+            let segments = input_segments(original, loaded.policy.read_mode, &log.dir)?;
             let count = count_unaffected_segments(log, &segments, &recovered_store);
             for segment in segments.iter().take(count) {
                 let path_with = |extension| {
@@ -213,8 +214,7 @@ pub(super) fn scan_losses(
     let Some(loaded) = recovery.memory.downcast_ref::<LoadedBroker>() else {
         return Ok(LossScanResult::default());
     };
-    let committed =
-        consumer_offsets::committed_offset_ranges(original, options, loaded.policy.coordinator)?;
+    let committed = consumer_offsets::committed_offset_ranges(original, loaded.policy.coordinator)?;
     let mut known_topics = KnownTopicLosses::default();
     // Keep one loss per file location, because a damaged batch may claim millions of records.
     let mut damaged: Vec<Loss> = Vec::new();

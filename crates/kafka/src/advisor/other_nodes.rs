@@ -1,10 +1,10 @@
 //! Limits what a follower fetches again to what the other nodes have, if their files were given.
 
 use crate::analysis::consumer::LoadedBroker;
-use crate::analysis::losses::input_segments;
-use crate::analysis::offset_evidence::{OffsetEvidence, scan_known_offsets};
 use crate::release::SegmentReadMode;
 use crate::repairs::partition_dir_of;
+use crate::survey::offset_evidence::{OffsetEvidence, scan_offsets};
+use crate::survey::segments::input_segments;
 use std::collections::BTreeMap;
 use storescope_bytes::decode::num::pos_of;
 use storescope_bytes::store::{ReadError, Store, StorePath};
@@ -56,17 +56,11 @@ fn intact_log_end(
     dir: &StorePath,
 ) -> Result<i64, ReadError> {
     let segments = input_segments(store, read_mode, dir)?;
-    let last_segment = segments
-        .get(segments.len().saturating_sub(1)..)
-        .unwrap_or(&[]);
-    let mut end = last_segment.first().map_or(0, |segment| segment.base);
-    for run in scan_known_offsets(last_segment, read_mode, &mut drop)? {
-        for range in run.ranges(last_segment, read_mode) {
-            let range = range?;
-            if matches!(range.evidence, OffsetEvidence::Batch(..)) {
-                end = end.max(range.last.saturating_add(1));
-            }
-        }
-    }
-    Ok(end)
+    let Some(last) = segments.last() else {
+        return Ok(0);
+    };
+    let runs = scan_offsets(std::slice::from_ref(last), read_mode, &mut drop)?.runs;
+    let intact =
+        (runs.iter()).filter(|run| matches!(run.first_range.evidence, OffsetEvidence::Batch(..)));
+    Ok(intact.fold(last.base, |end, run| end.max(run.last.saturating_add(1))))
 }

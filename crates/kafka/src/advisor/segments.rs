@@ -1,8 +1,8 @@
 //! Checks that each segment fits its indexes and reaches the next one. Startup trusts all of that
 //! for a flushed segment.
 //!
-//! Only the end of each file is read, so these checks run on a log of any size. `check` verifies
-//! every entry.
+//! Only the end of each file is read, so a quick answer makes these checks too.
+//! [`super::kept_faults`] has the other entries.
 
 use super::segment_tail::{CheckedSegment, Tail};
 use crate::analysis::consumer::LoadedBroker;
@@ -13,7 +13,7 @@ use crate::format::index::OFFSET_ENTRY;
 use crate::format::layout::{self, DirSuffix, NO_SUFFIX};
 use crate::startup::StartupContext;
 use crate::{history, ids};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use storescope_bytes::decode::calendar::DAY_MS;
 use storescope_bytes::decode::num::pos_of;
@@ -36,6 +36,8 @@ pub(super) struct SegmentChecks {
     pub compared: usize,
     /// The first offset index of each partition whose last entry points at no batch.
     pub mismatches: BTreeMap<StorePath, Finding>,
+    /// All such indexes.
+    pub mismatched: BTreeSet<StorePath>,
     /// The first offsets of each partition that are missing between two segments.
     pub gaps: BTreeMap<StorePath, Finding>,
     misdated: Vec<MisdatedSegment>,
@@ -131,6 +133,7 @@ impl SegmentChecks {
                     place,
                     facts,
                 ));
+            self.mismatched.insert(index);
             if checked.expires {
                 self.check_age(broker, checked, checked.read_from(0)?.as_ref())?;
             }

@@ -4,15 +4,15 @@
 //! Those versions keep a topic's settings in ZooKeeper. Unless the user gives the topic's limit,
 //! only the batches that the broker has accepted show what it is at least.
 
-use super::repair_traces::original_of_padded;
-use crate::contents::next_batch::IntactBatchFinder;
 use crate::format::layout::{self, DirSuffix};
+use crate::ids;
 use crate::open::cluster::is_zookeeper_directory;
 use crate::release::{ReleaseBehavior, SupportedRelease};
-use crate::startup::batches::LocatedBatchHeader;
-use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
-use storescope_model::Location;
+use crate::survey::repair_traces::BatchSizes;
+use crate::survey::segments::InputSegment;
+use storescope_bytes::store::{ReadError, Store, StorePath};
 use storescope_model::broker::RecoveryOptions;
+use storescope_model::{Fact, Finding, Location, Severity, facts};
 
 pub(crate) const TOPIC_LIMIT_KEY: &str = "max.message.bytes";
 pub(crate) const BROKER_LIMIT_KEY: &str = "message.max.bytes";
@@ -43,20 +43,20 @@ pub(crate) struct BatchLimit {
     /// The setting that `configured` comes from.
     pub setting: &'static str,
     configured: u64,
-    /// The size of the largest batch as the broker wrote it.
-    largest_accepted: u64,
-    largest_padded: Option<Location>,
+    sizes: BatchSizes,
 }
 
 impl BatchLimit {
-    /// Returns the limit from the settings alone, or `None` if this version copies any batch.
-    pub fn configured(
-        segment: &StorePath,
+    /// Returns the limit for a segment, or `None` if this version copies any batch.
+    pub fn of_segment(
+        segment: &InputSegment,
         options: &RecoveryOptions,
         policy: &ReleaseBehavior,
-    ) -> Option<Self> {
-        let default = policy.replicated_batch_limit?;
-        let name = layout::parse_dir_name(segment.parent().as_str(), &DirSuffix::ALL)?;
+    ) -> Result<Option<Self>, ReadError> {
+        let name = layout::parse_dir_name(segment.path.parent().as_str(), &DirSuffix::ALL);
+        let Some((default, name)) = policy.replicated_batch_limit.zip(name) else {
+            return Ok(None);
+        };
         let of_topic = options.topics.get(&name.topic).unwrap_or(&options.settings);
         let sources = [
             (TOPIC_LIMIT_KEY, of_topic),
@@ -67,72 +67,65 @@ impl BatchLimit {
             .into_iter()
             .find_map(|(key, settings)| Some((key, settings.get(key)?.trim().parse().ok()?)))
             .unwrap_or((BROKER_LIMIT_KEY, default));
-        Some(Self {
+        Ok(Some(Self {
             setting,
             configured,
-            largest_accepted: 0,
-            largest_padded: None,
-        })
-    }
-
-    /// Like [`Self::configured`], and also observes all intact batches of the segment.
-    pub fn of_segment(
-        file: &dyn ReadAt,
-        path: &StorePath,
-        options: &RecoveryOptions,
-        policy: &ReleaseBehavior,
-    ) -> Result<Option<Self>, ReadError> {
-        let Some(mut limit) = Self::configured(path, options, policy) else {
-            return Ok(None);
-        };
-        let mut finder = IntactBatchFinder::new(file, path).with_workers(0..file.size());
-        let mut position = 0;
-        while position < file.size() {
-            position = match finder.intact_batch_at(position)? {
-                Some(batch) => limit.observe(file, path, &batch).map(|()| batch.end())?,
-                None => finder.next_intact_position(position)?,
-            };
-        }
-        Ok(Some(limit))
-    }
-
-    /// Takes an intact batch into account. Only one that is larger than all before it is read.
-    pub fn observe(
-        &mut self,
-        file: &dyn ReadAt,
-        path: &StorePath,
-        batch: &LocatedBatchHeader,
-    ) -> Result<(), ReadError> {
-        if batch.size <= self.largest_accepted {
-            return Ok(());
-        }
-        let original = original_of_padded(file, path, batch)?;
-        let accepted = original.map_or(batch.size, |original| original.size.into());
-        self.largest_accepted = self.largest_accepted.max(accepted);
-        let known = self.largest_padded.as_ref();
-        if original.is_some() && known.is_none_or(|known| known.length < batch.size) {
-            self.largest_padded = Some(Location::before(path, batch.position, batch.size));
-        }
-        Ok(())
+            sizes: segment.survey(policy.read_mode)?.sizes.clone(),
+        }))
     }
 
     /// Returns a size that the topic allows even if it has a limit of its own.
     pub fn certain(&self) -> u64 {
         match self.setting {
             TOPIC_LIMIT_KEY => self.likely(),
-            _ => self.largest_accepted.max(LOWEST_LIMIT.min(self.configured)),
+            _ => self
+                .sizes
+                .largest_accepted
+                .max(LOWEST_LIMIT.min(self.configured)),
         }
     }
 
     /// Returns the limit if the topic has no unknown, lower one.
     pub fn likely(&self) -> u64 {
-        self.configured.max(self.largest_accepted)
+        self.configured.max(self.sizes.largest_accepted)
     }
 
     /// Returns the largest padded batch, unless the topic is certain to allow it.
     pub fn doubtful_padding(&self) -> Option<&Location> {
-        self.largest_padded
-            .as_ref()
-            .filter(|batch| batch.length > self.certain())
+        let padded = self.sizes.largest_padded.as_ref();
+        padded.filter(|batch| batch.length > self.certain())
     }
+}
+
+/// Reports the largest padded batch of a segment of `store` if followers may refuse it.
+pub(crate) fn padding_finding(
+    store: &Store,
+    segment: &InputSegment,
+    options: &RecoveryOptions,
+    policy: &ReleaseBehavior,
+) -> Result<Option<Finding>, ReadError> {
+    if segment
+        .survey(policy.read_mode)?
+        .sizes
+        .largest_padded
+        .is_none()
+    {
+        return Ok(None);
+    }
+    let policy = match options.release {
+        Some(_) => *policy,
+        None => strictest_possible(policy, store, &segment.path),
+    };
+    let limit = BatchLimit::of_segment(segment, options, &policy)?;
+    Ok(limit.and_then(|limit| {
+        let batch = limit.doubtful_padding()?;
+        let (id, severity) = if batch.length > limit.likely() {
+            (ids::K_PADDING_TOO_LARGE, Severity::Error)
+        } else {
+            (ids::K_PADDING_NEEDS_LIMIT, Severity::Warning)
+        };
+        let size = Fact::word(batch.length.to_string());
+        let facts = facts! { path = &batch.file, at = batch.offset, size = size };
+        Some(Finding::new(id, severity, Some(batch.clone()), facts))
+    }))
 }

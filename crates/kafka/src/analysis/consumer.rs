@@ -11,12 +11,12 @@ use crate::format::batch::{CODEC_MASK, HEADER};
 use crate::format::compression::Codec;
 use crate::format::layout::{DirSuffix, GROUPS_TOPIC, PartitionDirName, TRANSACTIONS_TOPIC};
 use crate::format::padded_gzip::OriginalBatch;
-use crate::format::record::RecordError;
+use crate::format::record::{RecordError, states_record_for_every_offset};
 use crate::history::History;
 use crate::open::cluster_image::ClusterImage;
 use crate::open::replicas::NodeReplicationState;
 use crate::options::Settings;
-use crate::release::{ReleaseBehavior, SegmentReadMode};
+use crate::release::ReleaseBehavior;
 use crate::startup::batches::{BatchReader, LocatedBatchHeader, exception_for_record_error};
 use crate::startup::load_log::PartitionLog;
 use crate::startup::parallel_crc::{BatchScanner, VerifiedBatches, is_compressed};
@@ -43,7 +43,8 @@ const ONE_BATCH_FETCH_BYTES: u64 = 1;
 pub(crate) struct DeliveredOffsets {
     /// The offsets that still hold what the broker wrote, so not those of a repair's markers.
     pub offsets: OffsetSet,
-    /// The offsets of all transaction markers, which the client does not pass to the application.
+    /// The offsets of the transaction markers outside [`KnownOffsets::served`]. The client does not
+    /// pass them to the application.
     pub markers: OffsetSet,
     /// The offsets that the consumer cannot get past unless an operator skips them.
     pub blocked: OffsetSet,
@@ -75,6 +76,8 @@ pub(crate) struct ServedPartition {
     /// True if the cluster metadata does not assign the partition to this broker, which loads it
     /// but does not serve it.
     pub is_stray: bool,
+    /// The base offsets of the segments whose indexes startup has rebuilt.
+    pub reindexed: BTreeSet<i64>,
 }
 
 impl ServedPartition {
@@ -228,6 +231,9 @@ impl LoadedBroker {
             replication: replicas.partition_replication(&log.dir),
             epochs: log.epochs.entries.iter().copied().collect(),
             is_stray: is_stray(&log.dir),
+            reindexed: (log.segments.keys().copied())
+                .filter(|base| broker.observations.was_segment_validated(&log.dir, *base))
+                .collect(),
         });
         let has_only_copy =
             |topic| image.is_some_and(|image| has_only_copy_of(broker, replicas, image, topic));
@@ -352,6 +358,19 @@ struct SimulatedConsumer {
     /// True once the consumer has met a compressed batch in this segment. From then on, the scan
     /// decompresses for it.
     needs_decompression: bool,
+    /// See [`KnownOffsets::consumed_to`].
+    consumed_to: i64,
+}
+
+/// What the survey knows about a partition before a consumer reads it.
+pub(crate) struct KnownOffsets {
+    /// The offsets of intact batches.
+    pub intact: OffsetSet,
+    /// The offsets that every fetch finds and every client decodes. They need no simulation.
+    pub served: OffsetSet,
+    /// The offset below which every known group has consumed. The broker decoded those batches when
+    /// it accepted them, so one with a valid checksum is not decompressed.
+    pub consumed_to: i64,
 }
 
 /// The reason why a consumer cannot advance.
@@ -371,23 +390,31 @@ impl From<BrokerException> for ConsumerError {
     }
 }
 
-/// Reads a partition from its log start offset to its end, as a consumer does. `intact` holds the
-/// offsets of intact batches. A damaged header can claim an arbitrarily large offset, so after many
-/// fetches without progress the consumer jumps to the next intact offset, or stops if there is
-/// none. The offsets that it jumps over count as neither delivered nor blocked.
+/// Reads a partition from its log start offset to its end, as a consumer does. A damaged header can
+/// claim an arbitrarily large offset, so after many fetches without progress the consumer jumps to
+/// the next intact offset, or stops if there is none. The offsets that it jumps over count as
+/// neither delivered nor blocked.
 pub(crate) fn consume_partition(
     broker: &mut StartupContext<'_>,
     log: &mut ServedPartition,
-    intact: &OffsetSet,
+    known: &KnownOffsets,
 ) -> Result<DeliveredOffsets, ReadError> {
     const MAX_STUCK_FETCHES: u32 = 4096;
     let mut consumer = SimulatedConsumer::starting_at(log.start);
+    consumer.consumed_to = known.consumed_to;
     let mut stuck_fetches = 0u32;
     // Decreasing offsets can send the consumer back, so visited offsets are tracked to avoid a
     // loop.
     let mut visited = OffsetSet::default();
     while consumer.next_offset < log.end && !visited.contains(consumer.next_offset) {
         let fetch_offset = consumer.next_offset;
+        let served_end = known.served.first_missing_from(fetch_offset);
+        if served_end > fetch_offset {
+            (consumer.delivered.offsets).add(fetch_offset, served_end.saturating_sub(1));
+            visited.add(fetch_offset, served_end.saturating_sub(1));
+            (consumer.next_offset, stuck_fetches) = (served_end, 0);
+            continue;
+        }
         visited.add(fetch_offset, fetch_offset);
         if let Err(ConsumerError::Read(error)) = consumer.poll(broker, log, MAX_FETCH_BYTES) {
             return Err(error);
@@ -404,7 +431,7 @@ pub(crate) fn consume_partition(
         consumer.next_offset = last_blocked.saturating_add(1);
         stuck_fetches = stuck_fetches.saturating_add(1);
         if stuck_fetches > MAX_STUCK_FETCHES {
-            match intact.first_at_or_after(consumer.next_offset) {
+            match known.intact.first_at_or_after(consumer.next_offset) {
                 Some(next) => consumer.next_offset = next,
                 None => break,
             }
@@ -547,23 +574,6 @@ fn fetch_with(
     Ok(None)
 }
 
-/// Returns the scanner with which a consumer begins to read a segment. It decompresses if the first
-/// batch needs that.
-pub(crate) fn consumer_scanner(
-    file: &dyn ReadAt,
-    path: &StorePath,
-    read_mode: SegmentReadMode,
-) -> Result<BatchScanner, ReadError> {
-    let batches = BatchReader::with_small_buffer(file, path, 0, file.size());
-    let mut batches = batches.with_read_mode(read_mode);
-    let mut begins_compressed = || match batches.next()? {
-        Some(batch) if batch.is_v2() => was_compressed_by_client(&mut batches, &batch),
-        _ => Ok(false),
-    };
-    let decompresses = none_if_thrown(begins_compressed())?.unwrap_or(false);
-    Ok(BatchScanner { decompresses })
-}
-
 /// Returns true for a compressed batch, unless a repair has padded it, which says nothing about the
 /// later ones.
 fn was_compressed_by_client(
@@ -590,6 +600,7 @@ impl SimulatedConsumer {
             verified: None,
             headers: None,
             needs_decompression: false,
+            consumed_to: i64::MIN,
         }
     }
 
@@ -636,19 +647,12 @@ impl SimulatedConsumer {
         let mut batches = fetched.batches(&broker.policy);
         let may_verify_ahead = max_bytes == MAX_FETCH_BYTES && !batches.is_legacy();
         let is_new_segment = (self.verified.as_ref()).is_none_or(|(path, _)| *path != fetched.path);
-        if may_verify_ahead && is_new_segment {
-            let read_mode = broker.policy.read_mode;
-            let scanner = consumer_scanner(&*fetched.file, &fetched.path, read_mode);
-            self.needs_decompression = scanner.map_err(ConsumerError::Read)?.decompresses;
-        }
+        self.needs_decompression &= !is_new_segment;
         batches.verified = self.take_verified_batches(&fetched, may_verify_ahead);
-        let start = batches.position();
         let result = self.consume_batches(&mut batches, &*fetched.file);
         // The next fetch reuses the verified batches even if this one has failed.
         self.verified = Some((fetched.path.clone(), batches.verified.take()));
-        let end_offset = result?;
-        broker.report_bytes_read(batches.position().saturating_sub(start));
-        if let Some(end_offset) = end_offset {
+        if let Some(end_offset) = result? {
             self.next_offset = end_offset;
         }
         Ok(())
@@ -691,6 +695,7 @@ impl SimulatedConsumer {
         while let Some(batch) = batches.next()? {
             if batch.crc_verified
                 && !self.needs_decompression
+                && !self.is_taken_as_decodable(batches, &batch)
                 && was_compressed_by_client(batches, &batch)?
             {
                 // All trials share a scan, so each batch is decompressed only once.
@@ -704,8 +709,8 @@ impl SimulatedConsumer {
             self.consume_unless_known_corrupt(batches, &batch)?;
             end_offset = Some(batch.last_offset(batches.path())?.saturating_add(1));
             if end_offset == Some(self.next_offset)
-                && batches.is_known_to_have_every_offset(&batch)
-                && let Some(offsets) = batches.skip_continuation(&batch)
+                && let Some(limit) = self.decodable_to(batches, &batch)
+                && let Some(offsets) = batches.skip_continuation(&batch, |_, _, it| it.end <= limit)
             {
                 self.delivered
                     .offsets
@@ -715,6 +720,27 @@ impl SimulatedConsumer {
             }
         }
         Ok(end_offset)
+    }
+
+    /// Returns true for a compressed batch that every known group has consumed.
+    fn is_taken_as_decodable(&self, batches: &BatchReader<'_>, batch: &LocatedBatchHeader) -> bool {
+        let header = &batch.header;
+        let is_consumed = |last: i64| last < self.consumed_to;
+        batch.is_v2()
+            && is_compressed(header)
+            && header
+                .last_offset_delta()
+                .is_ok_and(|delta| is_consumed(batch.offset.saturating_add(delta.into())))
+            && states_record_for_every_offset(header)
+            && !batches.has_unknown_zstd(batch)
+    }
+
+    /// Returns the offset up to which the batches like `batch` need not be decoded.
+    fn decodable_to(&self, batches: &BatchReader<'_>, batch: &LocatedBatchHeader) -> Option<i64> {
+        if batches.is_known_to_have_every_offset(batch) {
+            return Some(i64::MAX);
+        }
+        (self.is_taken_as_decodable(batches, batch)).then_some(self.consumed_to)
     }
 
     /// Consumes a batch, but fails without decoding it if it has already blocked the consumer at
@@ -765,10 +791,10 @@ impl SimulatedConsumer {
             self.next_offset = self.next_offset.max(batch.offset.saturating_add(1));
             return Ok(());
         }
-        if batches.is_known_to_have_every_offset(batch) {
+        batches.ensure_valid(batch)?;
+        if self.decodable_to(batches, batch).is_some() {
             return self.consume_without_decoding(batches.path(), batch);
         }
-        batches.ensure_valid(batch)?;
         let decoded = batches.decode_records_until_error(batch)?;
         // A real consumer decompresses this batch, but it exceeds storescope's limit, so the result
         // is unknown. The exception for this fault is a read error, which ends the simulation.

@@ -2,14 +2,17 @@
 //! `__transaction_state` on this node.
 
 use super::consumer::{LoadedBroker, OpenTransaction};
-use super::intact_batches::for_each_intact_record;
 use crate::format::layout::{self, PartitionDirName};
 use crate::format::transaction_record::{
     TransactionRecord, TransactionStatus, decode_transaction_record, decode_transactional_id,
 };
+use crate::survey::intact_batches::for_each_intact_record;
+use crate::survey::memo::FileMemo;
+use crate::topics;
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
-use storescope_bytes::store::{ReadError, Store};
+use std::rc::Rc;
+use storescope_bytes::store::{ReadError, Store, StorePath};
 
 /// The tolerance for a record timestamp that precedes the start of its transaction. A producer sets
 /// the timestamp before it registers the partition with the coordinator, and its clock may differ
@@ -25,7 +28,7 @@ pub(crate) struct TransactionDecision {
     pub started_ms: i64,
     /// When the coordinator decided to commit or abort, or `i64::MAX` while the transaction is
     /// ongoing.
-    decided_ms: i64,
+    pub decided_ms: i64,
     /// True for a commit, false for an abort, and `None` while the transaction is ongoing.
     pub commit: Option<bool>,
     /// True if the coordinator has written all markers and will not write them again.
@@ -70,6 +73,19 @@ impl TransactionDecision {
             .any(|(topic, partition)| (topic, *partition) == (&name.topic, name.partition))
     }
 
+    /// Counts the partitions from which applications receive its records.
+    pub fn count_user_partitions(&self) -> usize {
+        let partitions = self.partitions.iter();
+        partitions
+            .filter(|(topic, _)| !topics::is_internal(topic))
+            .count()
+    }
+
+    /// Returns true for the record with which the coordinator gives a producer its first epoch.
+    pub fn is_registration(&self) -> bool {
+        self.epoch == 0 && self.is_complete && self.commit.is_none()
+    }
+
     /// Returns true if a record with this timestamp can belong to the transaction.
     fn was_ongoing_at(&self, time_ms: i64) -> bool {
         (self.started_ms.saturating_sub(CLOCK_SLACK_MS)..self.decided_ms).contains(&time_ms)
@@ -80,7 +96,7 @@ impl TransactionDecision {
 /// transaction in doubt.
 pub(crate) struct TransactionCoordinatorLog<'s> {
     store: &'s Store,
-    contents: OnceCell<Result<Contents, ReadError>>,
+    contents: OnceCell<Result<Rc<Contents>, ReadError>>,
 }
 
 #[derive(Default)]
@@ -101,13 +117,28 @@ impl<'s> TransactionCoordinatorLog<'s> {
     }
 
     fn contents(&self) -> Result<&Contents, ReadError> {
-        let contents = self.contents.get_or_init(|| read_contents(self.store));
-        contents.as_ref().map_err(Clone::clone)
+        let contents = self.contents.get_or_init(|| {
+            let (store, topic) = (self.store, layout::TRANSACTIONS_TOPIC);
+            let segments = store.files().filter(|(path, _)| {
+                path.as_str().starts_with(topic) && path.name().ends_with(layout::LOG)
+            });
+            let segments = segments.map(|(_, file)| file);
+            let memo = store.memo.get::<FileMemo<(), Contents>>();
+            memo.get_or_compute(&StorePath::new(topic), (), segments, || {
+                read_contents(store)
+            })
+        });
+        contents.as_deref().map_err(Clone::clone)
     }
 
     /// Returns the current producer of each transactional id.
     pub fn producers(&self) -> Result<&BTreeMap<String, i64>, ReadError> {
         Ok(&self.contents()?.producers)
+    }
+
+    /// Returns each producer's transactions in order.
+    pub fn transactions(&self) -> Result<&BTreeMap<i64, Vec<TransactionDecision>>, ReadError> {
+        Ok(&self.contents()?.transactions)
     }
 
     /// Returns a producer's transactions in order, or `None` if this node does not know the
@@ -116,7 +147,7 @@ impl<'s> TransactionCoordinatorLog<'s> {
         &self,
         producer: i64,
     ) -> Result<Option<&[TransactionDecision]>, ReadError> {
-        let transactions = self.contents()?.transactions.get(&producer);
+        let transactions = self.transactions()?.get(&producer);
         Ok(transactions.map(Vec::as_slice))
     }
 

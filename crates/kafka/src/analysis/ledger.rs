@@ -1,13 +1,13 @@
 //! Totals the bytes of all segment files by what recovery does with them. Truncated ranges are
 //! scanned for intact batches, which the broker itself never does.
 
-use crate::contents::next_batch::{IntactBatchFinder, into_read_error};
 use crate::format::batch::LOG_OVERHEAD;
 use crate::format::layout;
 use crate::startup::StartupContext;
 use crate::startup::batches::{BatchReader, LocatedBatchHeader, record_count};
 use crate::startup::load_log::PartitionLog;
 use crate::startup::segment::LogSegment;
+use crate::survey::next_batch::{IntactBatchFinder, into_read_error};
 use std::collections::BTreeMap;
 use std::ops::Range;
 use storescope_bytes::decode::num::{self, long_of};

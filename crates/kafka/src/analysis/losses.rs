@@ -7,14 +7,11 @@
 //! a consumer group's committed offset is higher.
 
 use super::consumer::{
-    DeliveredOffsets, LoadedBroker, ServedPartition, consume_partition, consumer_scanner,
+    DeliveredOffsets, KnownOffsets, LoadedBroker, ServedPartition, consume_partition,
 };
 use super::coordinator_log::TransactionCoordinatorLog;
 use super::log_end::CheckpointedEnds;
-use super::offset_evidence::{
-    ConsecutiveBatches, DestroyedRange, InputSegment, KnownOffsetRange, MAX_MISSING_OFFSETS,
-    OffsetEvidence, ScannedOffsets, scan_known_offsets, scan_offsets, scan_offsets_with,
-};
+use super::lost_transactions::{CoordinatorCoverage, LostCommits, PartitionTransactions};
 use super::offset_set::OffsetSet;
 use super::transactions::{
     TransactionHistory, TransactionOutcome, TransactionSpan, read_aborted_transactions,
@@ -27,11 +24,18 @@ use crate::format::record::{DecodedRecords, RecordError};
 use crate::ids;
 use crate::release::SegmentReadMode;
 use crate::startup::batches::{BatchReader, LocatedBatchHeader, max_records_in};
-use crate::startup::parallel_crc::BatchScanner;
-use crate::startup::{BrokerException, StartupContext};
-use crate::topics;
+use crate::startup::{StartupContext, none_if_thrown};
+use crate::survey::offset_evidence::{
+    ConsecutiveBatches, DestroyedRange, KnownOffsetRange, MAX_MISSING_OFFSETS, OffsetEvidence,
+    ScannedOffsets, scan_offsets,
+};
+use crate::survey::runs::Piece;
+use crate::survey::segments::{InputSegment, input_segments};
+use crate::topics::{self, Reader};
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
+use storescope_bytes::store::same_bytes::share_bytes;
 use storescope_bytes::store::{ReadError, Store, StorePath};
 use storescope_model::broker::RecoveryResult;
 use storescope_model::facts;
@@ -65,13 +69,14 @@ pub(crate) struct ConsumerVisibleProblems {
     /// The places at which a compacted log has lost at least one user record, and the files cannot
     /// show how many.
     pub uncounted: Vec<Location>,
-    /// One lost record for each of those places and for such damage in the broker's own topics.
+    /// One lost record for each of those places.
     pub unlisted: Vec<Loss>,
     /// The destroyed ranges of compacted logs that a follower keeps, each as a loss at its first
     /// possible offset.
     pub kept_by_followers: Vec<Loss>,
     /// The fillers of earlier releases that the broker serves. Each stops some clients.
     pub outdated_fillers: Vec<Location>,
+    pub lost_commits: LostCommits,
 }
 
 impl ConsumerVisibleProblems {
@@ -112,16 +117,25 @@ impl ConsumerVisibleProblems {
             .spans()
             .filter(|span| stable_offsets.contains(&span.last))
         {
-            let is_hidden = aborted_by_producer
-                .get(&span.producer)
-                .is_some_and(|offsets| offsets.contains(span.last));
+            let listed = aborted_by_producer.get(&span.producer);
+            let is_hidden = listed.is_some_and(|offsets| offsets.contains(span.last));
+            // An entry can also begin too late.
+            let first = span.first.max(partition.start);
+            let shown = listed.map_or(u64::MAX, |it| {
+                OffsetSet::count(&it.missing_ranges(first, span.last))
+            });
+            let shown = if is_hidden {
+                shown.min(span.records)
+            } else {
+                span.records
+            };
             match span.outcome {
-                TransactionOutcome::Aborted if !is_hidden => {
+                TransactionOutcome::Aborted if !is_hidden || shown > 0 => {
                     if self.aborted_delivered == 0 {
                         let id = ids::PLAN_SHOWS_TRANSACTION;
                         self.notes.push(transaction_note(id, &partition.dir, span));
                     }
-                    self.aborted_delivered = self.aborted_delivered.saturating_add(span.records);
+                    self.aborted_delivered = self.aborted_delivered.saturating_add(shown);
                 }
                 TransactionOutcome::Committed | TransactionOutcome::Unknown if is_hidden => {
                     self.committed_hidden = self.committed_hidden.saturating_add(span.records);
@@ -190,11 +204,10 @@ pub(crate) fn scan_losses_as_consumer(
         broker: loaded.context_for_reading(original, &stage.after, progress),
         ends: CheckpointedEnds::read(original, &loaded.policy)?,
         committed,
+        is_only_coordinator: loaded.is_only_transaction_coordinator,
         problems: ConsumerVisibleProblems::default(),
     };
-    // The progress total doubles because the log is read twice: once to find the offsets that
-    // existed, and once as a consumer.
-    scan.broker.read.of = outcome.ledger.total.bytes.saturating_mul(2);
+    scan.broker.read.of = outcome.ledger.total.bytes;
     for partition in &loaded.partitions {
         // Consumers never read `-future`, `-delete` or `-stray` folders, or a deleted topic.
         if partition.name.mark == DirSuffix::None
@@ -221,6 +234,7 @@ struct LossScan<'s> {
     broker: StartupContext<'s>,
     ends: CheckpointedEnds,
     committed: &'s CommittedOffsetRanges,
+    is_only_coordinator: bool,
     problems: ConsumerVisibleProblems,
 }
 
@@ -239,15 +253,11 @@ impl LossScan<'_> {
         };
         served.start = start;
         let report_progress = &mut |bytes| self.broker.report_bytes_read(bytes);
-        let scanner_for = |segment: &InputSegment| match served.is_stray {
-            true => Ok(BatchScanner::default()),
-            false => consumer_scanner(&*segment.file, &segment.path, read_mode),
-        };
         let ScannedOffsets {
             runs,
             uncounted,
             outdated_fillers,
-        } = scan_offsets_with(&segments, read_mode, scanner_for, report_progress)?;
+        } = scan_offsets(&segments, read_mode, report_progress)?;
         if !outdated_fillers.is_empty() && !served.is_stray {
             self.record_outdated_fillers(&served)?;
         }
@@ -259,36 +269,47 @@ impl LossScan<'_> {
             read_mode,
             &self.coordinator,
         )?;
-        let (delivered, hidden) = self.consume(&mut served, &runs, &history)?;
+        let (delivered, hidden) = self.consume(&mut served, &segments, &runs, &history)?;
+        let read_transactions = || {
+            let aborted = read_aborted_transactions(store, &served.dir)?;
+            let known = served.transaction_epochs.keys().copied();
+            let coverage =
+                coordinator_coverage(store, read_mode, &self.ends, self.is_only_coordinator)?;
+            PartitionTransactions::new(
+                &served.name,
+                &history,
+                aborted,
+                known,
+                &self.coordinator,
+                coverage,
+            )
+        };
         let mut collector = LossCollector {
             segments: &segments,
             broker: &self.broker,
             committed: self.committed.get(served.dir.as_str()),
-            served,
-            history,
-            accounted_for: delivered.offsets,
-            markers: delivered.markers,
-            blocked: delivered.blocked,
+            served: &served,
+            history: &history,
+            transactions: &LazyCell::new(Box::new(read_transactions)),
+            accounted_for: delivered.offsets.clone(),
+            delivered,
             hidden,
-            uncounted: &mut self.problems.uncounted,
-            unlisted: &mut self.problems.unlisted,
-            kept_by_followers: &mut self.problems.kept_by_followers,
-            decoded_bytes: BTreeMap::new(),
+            problems: &mut self.problems,
+            reader: None,
             visit,
         };
         for range in uncounted {
             collector.report_uncounted(range);
         }
         collector.report_all_undelivered_records(&runs)?;
-        collector.report_missing_end(highest_offset(&runs), &self.ends);
-        Ok(())
+        collector.report_missing_end(highest_offset(&runs), &self.ends)
     }
 
     /// Records the fillers of earlier releases that remain after the repairs and the startup.
     fn record_outdated_fillers(&mut self, served: &ServedPartition) -> Result<(), ReadError> {
         let read_mode = self.broker.policy.read_mode;
         let mut segments = input_segments(&self.recovered, read_mode, &served.dir)?;
-        // The segments of a large log that are not examined cannot be repaired either.
+        // The segments that are not examined cannot be repaired either.
         segments.retain(|segment| self.broker.store.get(&segment.path).is_some());
         for filler in scan_offsets(&segments, read_mode, &mut drop)?.outdated_fillers {
             let batch = filler.intact.batch;
@@ -298,24 +319,87 @@ impl LossScan<'_> {
         Ok(())
     }
 
+    /// See [`KnownOffsets::consumed_to`]. The broker, the cleaner and a state store read their logs
+    /// from the beginning.
+    fn consumed_to(&self, log: &ServedPartition) -> i64 {
+        let topic = &log.name.topic;
+        let is_read_again = self.broker.settings.retention(topic).compacts
+            || topics::find(topic).is_some_and(|row| row.reader != Reader::Group);
+        let committed = self.committed.get(log.dir.as_str());
+        committed
+            .filter(|_| !is_read_again)
+            .map_or(i64::MIN, |offsets| *offsets.start())
+    }
+
+    /// Returns the offsets of a segment that belong to [`KnownOffsets::served`]. It has some only
+    /// if the broker serves one run of it, unchanged and under a valid index.
+    fn served_offsets(
+        &self,
+        log: &ServedPartition,
+        input: &InputSegment,
+        consumed_to: i64,
+    ) -> Result<Option<RangeInclusive<i64>>, ReadError> {
+        let read_mode = self.broker.policy.read_mode;
+        let survey = input.survey(read_mode)?;
+        let first_run = survey.pieces.first().and_then(Piece::run);
+        let Some((run, segment)) = first_run.zip(log.segments.get(&input.base)) else {
+            return Ok(None);
+        };
+        let is_served = |file, path: &StorePath, bytes| {
+            (self.recovered.get(path)).is_some_and(|served| share_bytes(file, served, &(0..bytes)))
+        };
+        let has_valid_index = log.reindexed.contains(&input.base)
+            || survey
+                .indexes
+                .as_ref()
+                .is_ok_and(|report| report.leads_to_every_batch)
+                && (input.indexes.offsets.as_ref()).is_some_and(|index| {
+                    is_served(index, &segment.offset_index.path, index.size())
+                });
+        let next_segment = log.segments.range(input.base.saturating_add(1)..).next();
+        let end = next_segment.map_or(log.end, |(base, _)| log.end.min(*base));
+        let is_ordinary = run.is_dense
+            && !(run.has_zstd && read_mode.lacks_zstd())
+            && input.base <= run.first.base
+            && run.last.last < end
+            && run.bytes().end == segment.size
+            && is_served(&input.file, &segment.path(), segment.size)
+            && has_valid_index;
+        let last = match run.has_compression {
+            true => run.last.last.min(consumed_to.saturating_sub(1)),
+            false => run.last.last,
+        };
+        Ok(is_ordinary.then_some(run.first.base..=last))
+    }
+
     /// Reads a partition as a consumer does, and records whether it gets stuck or sees a
     /// transaction with the wrong outcome. A stray partition delivers nothing.
     fn consume(
         &mut self,
         served: &mut ServedPartition,
+        segments: &[InputSegment],
         runs: &[ConsecutiveBatches],
         history: &TransactionHistory,
     ) -> Result<(DeliveredOffsets, HiddenRecords), ReadError> {
         if served.is_stray {
             return Ok(Default::default());
         }
-        let mut intact = OffsetSet::default();
-        for run in runs {
-            if matches!(run.first_range.evidence, OffsetEvidence::Batch(..)) {
-                intact.add(run.first_range.first, run.last);
+        let mut known = KnownOffsets {
+            intact: OffsetSet::default(),
+            served: OffsetSet::default(),
+            consumed_to: self.consumed_to(served),
+        };
+        for segment in segments {
+            if let Some(offsets) = self.served_offsets(served, segment, known.consumed_to)? {
+                known.served.add(*offsets.start(), *offsets.end());
             }
         }
-        let delivered = consume_partition(&mut self.broker, served, &intact)?;
+        for run in runs {
+            if matches!(run.first_range.evidence, OffsetEvidence::Batch(..)) {
+                known.intact.add(run.first_range.first, run.last);
+            }
+        }
+        let delivered = consume_partition(&mut self.broker, served, &known)?;
         if !delivered.blocked.is_empty() {
             self.problems.blocked_partitions.insert(served.dir.clone());
         }
@@ -331,8 +415,7 @@ impl LossScan<'_> {
 }
 
 /// Returns the offset from which a partition is searched for losses. The search begins at the first
-/// segment of the input, because the caller leaves out the earlier, unaffected segments of a large
-/// log.
+/// segment of the input, because a quick answer leaves out the earlier, unaffected segments.
 fn first_offset_to_scan(served: &ServedPartition, segments: &[InputSegment]) -> Option<i64> {
     match segments.first() {
         Some(first) if served.segments.contains_key(&first.base) => {
@@ -345,66 +428,75 @@ fn first_offset_to_scan(served: &ServedPartition, segments: &[InputSegment]) -> 
     }
 }
 
-/// Returns the segments of a partition in the input. A `.swap` segment from an interrupted
-/// compaction replaces the segments that it covers.
-pub(crate) fn input_segments(
+/// Judges the partitions of the coordinator's log in `store`.
+fn coordinator_coverage(
     store: &Store,
     read_mode: SegmentReadMode,
-    dir: &StorePath,
-) -> Result<Vec<InputSegment>, ReadError> {
-    let swap_suffix = format!("{}{}", layout::LOG, layout::SWAP);
-    let mut segments = Vec::new();
-    let mut swap_segments = Vec::new();
-    for entry in store.list(dir).unwrap_or_default() {
-        let destination = match &entry.name {
-            name if name.ends_with(layout::LOG) => &mut segments,
-            name if name.ends_with(&swap_suffix) => &mut swap_segments,
-            _ => continue,
+    ends: &CheckpointedEnds,
+    is_only_coordinator: bool,
+) -> Result<CoordinatorCoverage, ReadError> {
+    let dirs = store
+        .dirs()
+        .filter(|dir| dir.as_str().starts_with(layout::TRANSACTIONS_TOPIC));
+    for dir in dirs.filter(|dir| layout::parse_dir_name(dir.as_str(), &[]).is_some()) {
+        let scanned = scan_offsets(
+            &input_segments(store, read_mode, dir)?,
+            read_mode,
+            &mut drop,
+        )?;
+        let is_intact = |run: &ConsecutiveBatches| {
+            matches!(run.first_range.evidence, OffsetEvidence::Batch(..))
         };
-        let path = dir.join(&entry.name);
-        if let (Ok(base), Some(file)) = (layout::offset_from_name(&entry.name), store.get(&path)) {
-            let file = file.clone();
-            destination.push(InputSegment { base, path, file });
+        let end = highest_offset(&scanned.runs).map_or(0, |last| last.saturating_add(1));
+        let is_short = ends.high_watermarks.get(dir.as_str()) > Some(&end);
+        if is_short || !scanned.uncounted.is_empty() || !scanned.runs.iter().all(is_intact) {
+            return Ok(CoordinatorCoverage::Incomplete);
         }
     }
-    for segment in swap_segments {
-        let runs = scan_known_offsets(std::slice::from_ref(&segment), read_mode, &mut |_| {})?;
-        let last_offset = highest_offset(&runs).unwrap_or(segment.base);
-        segments.retain(|old| !(segment.base..=last_offset).contains(&old.base));
-        segments.push(segment);
-    }
-    segments.sort_by_key(|segment| segment.base);
-    Ok(segments)
+    Ok(match is_only_coordinator {
+        true => CoordinatorCoverage::Complete,
+        false => CoordinatorCoverage::Intact,
+    })
 }
 
 fn highest_offset(runs: &[ConsecutiveBatches]) -> Option<i64> {
     runs.iter().map(|run| run.last).max()
 }
 
+/// A partition's transactions, which are looked into only if it loses records.
+type LazyTransactions<'a> = LazyCell<
+    Result<PartitionTransactions<'a>, ReadError>,
+    Box<dyn FnOnce() -> Result<PartitionTransactions<'a>, ReadError> + 'a>,
+>;
+
 /// Collects the lost records of one partition.
-struct LossCollector<'a, 's> {
+struct LossCollector<'a, 't, 's> {
     broker: &'a StartupContext<'s>,
     segments: &'a [InputSegment],
-    served: ServedPartition,
-    history: TransactionHistory,
+    served: &'a ServedPartition,
+    history: &'a TransactionHistory,
+    transactions: &'a LazyTransactions<'t>,
     committed: Option<&'a RangeInclusive<i64>>,
+    delivered: DeliveredOffsets,
     /// The offsets that are delivered or already reported as lost. Tracking them avoids reporting a
     /// duplicated batch twice.
     accounted_for: OffsetSet,
-    /// The offsets at which a consumer receives a transaction marker.
-    markers: OffsetSet,
-    blocked: OffsetSet,
     /// Of the delivered records, those that `read_committed` consumers skip.
     hidden: HiddenRecords,
-    uncounted: &'a mut Vec<Location>,
-    unlisted: &'a mut Vec<Loss>,
-    kept_by_followers: &'a mut Vec<Loss>,
-    /// How much of each segment's decompression budget is used.
-    decoded_bytes: BTreeMap<StorePath, u64>,
+    problems: &'a mut ConsumerVisibleProblems,
+    /// The reader of the last segment with lost records. It keeps that segment's budget for
+    /// decompression.
+    reader: Option<BatchReader<'a>>,
     visit: &'a mut dyn FnMut(Loss),
 }
 
-impl LossCollector<'_, '_> {
+impl<'a, 't> LossCollector<'a, 't, '_> {
+    fn transactions(&self) -> Result<&'a PartitionTransactions<'t>, ReadError> {
+        LazyCell::force(self.transactions)
+            .as_ref()
+            .map_err(Clone::clone)
+    }
+
     /// Reports the records in `runs` that a consumer does not receive.
     fn report_all_undelivered_records(
         &mut self,
@@ -458,7 +550,7 @@ impl LossCollector<'_, '_> {
         };
         let offsets = OffsetSet::count(&[(range.first, range.last)]);
         place.length == offsets.saturating_mul(MARKER_BYTES)
-            && self.markers.first_missing_from(range.first) > range.last
+            && self.delivered.markers.first_missing_from(range.first) > range.last
     }
 
     /// Reports destroyed bytes of a compacted log, unless a repair has restored them or no
@@ -466,7 +558,8 @@ impl LossCollector<'_, '_> {
     fn report_uncounted(&mut self, range: DestroyedRange) {
         let DestroyedRange { place, first, last } = range;
         let delivered = self.accounted_for.first_at_or_after(first);
-        let is_restored = delivered.is_some_and(|at| at <= last && !self.markers.contains(at));
+        let is_restored =
+            delivered.is_some_and(|at| at <= last && !self.delivered.markers.contains(at));
         let is_marker = self.may_be_marker(&place);
         let is_in_file = place.file != self.served.dir;
         let loss = self.new_loss(first, LossFate::Gone, is_in_file.then_some(&place));
@@ -474,23 +567,31 @@ impl LossCollector<'_, '_> {
             return;
         }
         if loss.is_user_message() && !is_marker {
-            self.uncounted.push(place);
-            self.unlisted.push(loss.clone());
+            self.problems.uncounted.push(place);
+            self.problems.unlisted.push(loss.clone());
         } else if is_in_file && !loss.is_user_message() && !self.is_truncated(&place) {
-            // A coordinator cannot load its log past these bytes.
-            self.unlisted.push(loss.clone());
+            // A coordinator cannot load its log past these bytes. Their first offset stands for them.
+            let evidence = LossEvidence::Gap;
+            self.emit_loss(Loss {
+                evidence,
+                ..loss.clone()
+            });
         }
         if self.served.replication == ReplicationRole::Follower {
-            self.kept_by_followers.push(loss);
+            self.problems.kept_by_followers.push(loss);
         }
     }
 
     /// Reports the offsets after the end of the files that must have existed. `last_known` is the
     /// highest offset in the files.
-    fn report_missing_end(&mut self, last_known: Option<i64>, ends: &CheckpointedEnds) {
+    fn report_missing_end(
+        &mut self,
+        last_known: Option<i64>,
+        ends: &CheckpointedEnds,
+    ) -> Result<(), ReadError> {
         let mut first = self.first_offset_after_files(last_known);
         let Some(end) = self.proven_log_end(first, ends) else {
-            return;
+            return Ok(());
         };
         // A log start offset past the end is an error and not a deliberate deletion.
         if self.served.start <= end {
@@ -506,23 +607,9 @@ impl LossCollector<'_, '_> {
             first = cleaner_offset;
         }
         if first >= end {
-            return;
+            return Ok(());
         }
-        let more = end.abs_diff(first).saturating_sub(1);
-        let mut loss = self.new_loss(first, LossFate::Gone, None);
-        // A single offset directly after the records of a transaction is taken for its marker.
-        let follows_transaction = self
-            .history
-            .spans()
-            .any(|span| span.last.checked_add(1) == Some(first));
-        if more == 0 && follows_transaction {
-            loss = loss.with_kind(LossKind::Internal);
-        }
-        self.emit_loss(Loss {
-            evidence: LossEvidence::Offset,
-            more,
-            ..loss
-        });
+        self.report_unknown(first, end.saturating_sub(1), None, LossEvidence::Offset)
     }
 
     /// Returns the first offset that neither the input files nor a repair provide.
@@ -533,6 +620,7 @@ impl LossCollector<'_, '_> {
         // Records that a repair has copied from a replica are there again. A marker that it has
         // appended replaces no record.
         let restored = self
+            .delivered
             .markers
             .missing_ranges(files_end, log_end.saturating_sub(1));
         if restored.is_empty() {
@@ -568,47 +656,111 @@ impl LossCollector<'_, '_> {
                 OffsetEvidence::Neighbours(path, batch) => {
                     self.report_lost_batch_records(offsets, path, batch, Some(range.first))?
                 }
-                OffsetEvidence::Header(location) => {
-                    let fate = self.unreadable_fate(location);
-                    self.report_unreadable(offsets, location, fate, LossEvidence::Record);
+                OffsetEvidence::Header(location) => self.report_damaged_batch(offsets, location)?,
+                OffsetEvidence::Gap(location) => {
+                    // Only the entire gap has the size of the damage.
+                    let is_entire = (first, last) == (range.first, range.last);
+                    let place = location.as_ref().map(|place| (place, is_entire));
+                    self.report_unknown(first, last, place, LossEvidence::Gap)?;
                 }
-                OffsetEvidence::Gap(Some(location)) => {
-                    self.report_unreadable(offsets, location, LossFate::Gone, LossEvidence::Gap)
-                }
-                OffsetEvidence::Gap(None) => self.report_missing_file(first, last),
             }
         }
         Ok(())
     }
 
-    /// Reports records that cannot be read, and that are known only from a batch header or a gap in
-    /// the offsets.
-    fn report_unreadable(
+    /// Reports records that are known only from the header of their batch.
+    fn report_damaged_batch(
         &mut self,
         offsets: RangeInclusive<i64>,
         location: &Location,
-        fate: LossFate,
-        evidence: LossEvidence,
-    ) {
-        let is_marker = offsets.start() == offsets.end() && self.may_be_marker(location);
-        for offset in offsets {
-            let mut loss = self.new_loss(offset, fate, Some(location));
-            if is_marker {
-                loss = loss.with_kind(LossKind::Internal);
+    ) -> Result<(), ReadError> {
+        let (first, last) = offsets.clone().into_inner();
+        let reader = self.reader_of(&location.file)?;
+        reader.skip_to(location.offset);
+        let header = none_if_thrown(reader.peek(u64::MAX))?.flatten();
+        let header = header.filter(LocatedBatchHeader::is_transactional);
+        let producer = header
+            .as_ref()
+            .and_then(|batch| batch.header.producer_id().ok());
+        let is_marker = self.may_be_marker(location)
+            || header.is_some_and(|batch| batch.is_control() && batch.size == MARKER_BYTES);
+        let mut loss = self.new_loss(first, self.unreadable_fate(location), Some(location));
+        if is_marker && first == last {
+            loss = loss.with_kind(LossKind::Internal);
+        } else if let Some(producer) = producer.filter(|_| loss.is_user_message()) {
+            if self.transactions()?.is_aborted(producer, first) {
+                loss = loss.with_kind(LossKind::Aborted);
+            } else {
+                self.add_lost_commits(Some(producer), first, last)?;
             }
-            self.emit_loss(Loss { evidence, ..loss });
         }
+        for offset in offsets {
+            let row = self.new_loss(offset, loss.fate, Some(location));
+            self.emit_loss(Loss {
+                kind: loss.kind,
+                internal: loss.internal,
+                ..row
+            });
+        }
+        Ok(())
     }
 
-    /// Reports the offsets of a missing file as one loss, because nothing is known about its
-    /// individual records.
-    fn report_missing_file(&mut self, first: i64, last: i64) {
-        let loss = self.new_loss(first, LossFate::Gone, None);
-        self.emit_loss(Loss {
-            evidence: LossEvidence::Gap,
-            more: last.abs_diff(first),
-            ..loss
-        });
+    /// Reports offsets of which nothing is left. `place` has the bytes that held them, and says
+    /// whether those held no other offsets. Without it a row stands for many offsets, because a
+    /// missing file can have held millions.
+    fn report_unknown(
+        &mut self,
+        first: i64,
+        last: i64,
+        place: Option<(&Location, bool)>,
+        evidence: LossEvidence,
+    ) -> Result<(), ReadError> {
+        let parts = if topics::is_internal(&self.served.name.topic) {
+            vec![(first, last, LossKind::Internal)]
+        } else {
+            let bytes = place.and_then(|(place, is_entire)| is_entire.then_some(place.length));
+            self.transactions()?.divide(first, last, bytes)
+        };
+        if parts.iter().any(|(.., kind)| *kind == LossKind::User) {
+            self.add_lost_commits(None, first, last)?;
+        }
+        let place = place.map(|(place, _)| place);
+        for (from, to, kind) in parts {
+            let (rows, more) = match place {
+                Some(_) => (from..=to, 0),
+                None => (from..=from, to.abs_diff(from)),
+            };
+            for offset in rows {
+                let loss = self.new_loss(offset, LossFate::Gone, place).with_kind(kind);
+                self.emit_loss(Loss {
+                    evidence,
+                    more,
+                    ..loss
+                });
+            }
+        }
+        Ok(())
+    }
+
+    /// Notes the committed transactions that lose the records `first..=last` for good.
+    fn add_lost_commits(
+        &mut self,
+        producer: Option<i64>,
+        first: i64,
+        last: i64,
+    ) -> Result<(), ReadError> {
+        let (log, loss) = (self.served, self.new_loss(first, LossFate::Gone, None));
+        if loss.is_user_message() && !loss.refetched && !log.is_stray {
+            let (transactions, delivered) = (self.transactions()?, &self.delivered.offsets);
+            (self.problems.lost_commits).add(
+                &log.dir,
+                transactions,
+                producer,
+                (first, last),
+                delivered,
+            );
+        }
+        Ok(())
     }
 
     /// Returns the fate of records whose bytes at `location` cannot be decoded.
@@ -642,8 +794,12 @@ impl LossCollector<'_, '_> {
         let (first, last) = offsets.into_inner();
         let location = Location::before(path, batch.position, batch.size);
         let is_truncated = self.is_truncated(&location);
-        let is_aborted = self.history.is_aborted(batch);
-        let decoded = self.decode_records(path, batch)?;
+        let outcome = self.history.outcome_of(batch);
+        let is_aborted = outcome == Some(TransactionOutcome::Aborted);
+        if outcome == Some(TransactionOutcome::Committed) {
+            self.add_lost_commits(batch.header.producer_id().ok(), first, last)?;
+        }
+        let decoded = none_if_thrown(self.reader_of(path)?.records(batch))?.unwrap_or_default();
         let offset_shift =
             true_base.map_or(0, |base| base.wrapping_sub(stored_base(batch, &decoded)));
         let mut next_offset = first;
@@ -655,7 +811,8 @@ impl LossCollector<'_, '_> {
             next_offset = offset.saturating_add(1);
             // A record is damaged if its own batch blocks the consumer or has a wrong base offset.
             // A record that is blocked by another batch is unreachable instead.
-            let is_blocked_by_own_batch = decoded.fault.is_some() && self.blocked.contains(offset);
+            let is_blocked_by_own_batch =
+                decoded.fault.is_some() && self.delivered.blocked.contains(offset);
             let fate = if is_truncated {
                 LossFate::Cut
             } else if is_blocked_by_own_batch || offset_shift != 0 {
@@ -741,20 +898,15 @@ impl LossCollector<'_, '_> {
         }
     }
 
-    fn decode_records(
-        &mut self,
-        path: &StorePath,
-        batch: &LocatedBatchHeader,
-    ) -> Result<DecodedRecords, ReadError> {
-        let file = &InputSegment::at_path(self.segments, path)?.file;
-        let mut batches =
-            BatchReader::with_small_buffer(&**file, path, batch.position, batch.end())
-                .with_read_mode(self.broker.policy.read_mode);
-        let used = self.decoded_bytes.entry(path.clone()).or_default();
-        match batches.records_within_budget(batch, used) {
-            Ok(read) => Ok(read),
-            Err(BrokerException::Read(error)) => Err(error),
-            Err(_) => Ok(DecodedRecords::default()),
+    fn reader_of(&mut self, path: &StorePath) -> Result<&mut BatchReader<'a>, ReadError> {
+        self.reader.take_if(|reader| reader.path() != path);
+        match &mut self.reader {
+            Some(reader) => Ok(reader),
+            empty => {
+                let InputSegment { path, file, .. } = InputSegment::at_path(self.segments, path)?;
+                let reader = BatchReader::with_small_buffer(&**file, path, 0, file.size());
+                Ok(empty.insert(reader.with_read_mode(self.broker.policy.read_mode)))
+            }
         }
     }
 }

@@ -6,12 +6,10 @@
 //! | `ledger` | byte totals by what recovery does with the data |
 //! | `partitions` | the result for each partition |
 //! | [`losses`] | the records that consumers no longer receive |
-//! | `offset_evidence` | the offsets that the files show to have existed |
-//! | `repair_traces` | padded batches, and the fillers of earlier releases |
 //! | `log_end` | how far each partition once reached, according to the checkpoints |
 //! | `transactions` | the outcome of each transaction, even if its marker is destroyed |
+//! | `lost_transactions` | the markers among lost offsets, and the transactions that lose a part |
 //! | `coordinator_log` | what the transaction coordinator decided |
-//! | `intact_batches` | the intact batches and records of a topic |
 //! | `remote_segments` | the segments that the metadata shows to be in remote storage |
 //! | `tiered` | records in remote storage that the broker can no longer find |
 //! | `full_disk` | files left half-written on a full disk, and files that can be deleted |
@@ -32,17 +30,15 @@ pub(crate) mod consumer;
 pub(crate) mod coordinator_log;
 pub(crate) mod full_disk;
 pub(crate) mod history_patterns;
-pub(crate) mod intact_batches;
 pub(crate) mod ledger;
 pub(crate) mod log_end;
 pub mod losses;
+pub(crate) mod lost_transactions;
 pub(crate) mod metadata;
-pub(crate) mod offset_evidence;
 pub(crate) mod offset_set;
 pub(crate) mod partial;
 pub(crate) mod partitions;
 pub(crate) mod remote_segments;
-pub(crate) mod repair_traces;
 pub(crate) mod retention;
 pub(crate) mod state;
 pub(crate) mod stray;

@@ -38,6 +38,16 @@ impl OffsetSet {
         self.0.is_empty()
     }
 
+    /// Returns the number of offsets.
+    pub fn len(&self) -> u64 {
+        Self::count(&Vec::from_iter(self.ranges()))
+    }
+
+    /// Yields the first and the last offset of each range, in ascending order.
+    pub fn ranges(&self) -> impl Iterator<Item = (i64, i64)> {
+        self.0.iter().map(|(first, last)| (*first, *last))
+    }
+
     /// Returns true if the set contains `offset`.
     pub fn contains(&self, offset: i64) -> bool {
         let before = self.0.range(..=offset).next_back();

@@ -1,10 +1,10 @@
 //! Lists the segments in remote storage, from the partitions of `__remote_log_metadata` on this
 //! node. Remote storage itself is never contacted.
 
-use super::intact_batches::for_each_intact_record;
 use super::offset_set::OffsetSet;
 use crate::format::remote_record::{RemoteContents, RemoteState, decode_remote_record};
 use crate::history::read_topic_id;
+use crate::survey::intact_batches::for_each_intact_record;
 use crate::topics::REMOTE_METADATA_TOPIC;
 use std::collections::BTreeMap;
 use storescope_bytes::store::{ReadError, Store, StorePath};

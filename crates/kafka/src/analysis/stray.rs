@@ -18,7 +18,7 @@ use std::collections::BTreeMap;
 use storescope_bytes::store::{Store, StorePath};
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::facts;
-use storescope_model::{Fact, Finding, Hazard, Location, Severity};
+use storescope_model::{Fact, Finding, Hazard, Location, Scope, Severity};
 
 /// The reason why a loaded partition is not served.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -196,7 +196,10 @@ pub(crate) fn stray_findings(
     ] {
         let has_reason = |log: &&PartitionLog| reasons.get(&log.dir) == Some(&reason);
         let logs: Vec<&PartitionLog> = broker.logs.iter().filter(has_reason).collect();
-        let Some(first) = logs.first() else {
+        // Applications know their own topics, so one of those is named.
+        let by_name =
+            |log: &&&PartitionLog| (topics::is_internal(&log.name.topic), log.dir.clone());
+        let Some(first) = logs.iter().min_by_key(by_name) else {
             continue;
         };
         let records = logs
@@ -216,6 +219,11 @@ pub(crate) fn stray_findings(
         let location = Location::whole(&first.dir, 0);
         let mut finding = Finding::new(id, Severity::Error, Some(location), facts);
         finding.hazard = Some(Hazard::default());
+        // The records of each partition must find their own reason among several.
+        if logs.len() < reasons.len() {
+            finding.scopes.push(Scope::partition(&first.dir));
+            (finding.scopes).extend(logs.iter().map(|log| Scope::queue(log.dir.as_str())));
+        }
         findings.push(finding);
     }
     findings

@@ -13,7 +13,6 @@
 //! can be undone from the original files, and delivering aborted ones cannot.
 
 use super::coordinator_log::TransactionCoordinatorLog;
-use super::offset_evidence::{ConsecutiveBatches, InputSegment, OffsetEvidence};
 use crate::contents::walk::decode_batch_records;
 use crate::format::batch::MARKER_BYTES;
 use crate::format::index::{ABORTED_TXN, AbortedTxn, aborted_txn};
@@ -21,6 +20,8 @@ use crate::format::layout::{self, PartitionDirName};
 use crate::format::record::Record;
 use crate::release::SegmentReadMode;
 use crate::startup::batches::{BatchReader, LocatedBatchHeader, read_small_file};
+use crate::survey::offset_evidence::{ConsecutiveBatches, OffsetEvidence};
+use crate::survey::segments::InputSegment;
 use std::collections::BTreeMap;
 use storescope_bytes::decode::Cursor;
 use storescope_bytes::decode::num::{pos_of, usize_of};
@@ -65,13 +66,25 @@ pub(crate) struct MissingTransactionMarker {
     pub offset: i64,
 }
 
+/// An intact COMMIT or ABORT marker.
+#[derive(Clone, Copy)]
+pub(crate) struct Marker {
+    pub offset: i64,
+    pub time_ms: i64,
+    commit: bool,
+}
+
 /// The transactions of one partition.
 #[derive(Default)]
 pub(crate) struct TransactionHistory {
     /// Each producer's sequences of consecutive transactional batches, keyed by producer id and
     /// first offset.
     spans: BTreeMap<(i64, i64), TransactionSpan>,
+    /// Each producer's markers in log order.
+    markers: BTreeMap<i64, Vec<Marker>>,
     pub missing_markers: Vec<MissingTransactionMarker>,
+    /// True if the partition has intact records outside transactions.
+    pub has_other_records: bool,
 }
 
 impl TransactionHistory {
@@ -87,6 +100,9 @@ impl TransactionHistory {
     ) -> Result<Self, ReadError> {
         let mut history = Self::default();
         if !runs.iter().any(|run| run.has_transactions) {
+            history.has_other_records = runs
+                .iter()
+                .any(|run| matches!(run.first_range.evidence, OffsetEvidence::Batch(..)));
             return Ok(history);
         }
         let Some(first_segment) = segments.first() else {
@@ -99,7 +115,16 @@ impl TransactionHistory {
             segments,
             coordinator,
         };
-        for events in scan.producers.values() {
+        history.has_other_records = scan.has_other_records;
+        for (producer, events) in &scan.producers {
+            let markers = events
+                .timeline
+                .iter()
+                .filter_map(|entry| match entry.event {
+                    ProducerEvent::Marker(marker) => Some(marker),
+                    ProducerEvent::Span(_) => None,
+                });
+            history.markers.insert(*producer, markers.collect());
             history.resolve_outcomes(events, &scan, &evidence)?;
         }
         Ok(history)
@@ -111,14 +136,51 @@ impl TransactionHistory {
         self.spans.values()
     }
 
+    /// Yields the spans of `producer` that begin after the offset `since` and before `until`.
+    pub fn spans_between(
+        &self,
+        producer: i64,
+        since: i64,
+        until: i64,
+    ) -> impl Iterator<Item = &TransactionSpan> + Clone {
+        let spans = self
+            .spans
+            .range((producer, since)..(producer, until.max(since)));
+        spans.map(|(_, span)| span)
+    }
+
+    /// Returns true if `offset` directly follows the records of a transaction.
+    pub fn ends_span(&self, offset: i64) -> bool {
+        self.spans()
+            .any(|span| span.last.checked_add(1) == Some(offset))
+    }
+
+    /// Yields the producers of transactional batches.
+    pub fn producers(&self) -> impl Iterator<Item = i64> {
+        self.markers.keys().copied()
+    }
+
+    /// Returns the last marker of `producer` before the offset `first`, and its first after `last`.
+    pub fn markers_around(
+        &self,
+        producer: i64,
+        first: i64,
+        last: i64,
+    ) -> (Option<Marker>, Option<Marker>) {
+        let markers = self.markers.get(&producer).map_or(&[][..], Vec::as_slice);
+        let before = markers
+            .partition_point(|marker| marker.offset < first)
+            .checked_sub(1);
+        let after = markers.get(markers.partition_point(|marker| marker.offset <= last));
+        (
+            before.and_then(|at| markers.get(at)).copied(),
+            after.copied(),
+        )
+    }
+
     /// Returns true if the partition has any transactional records.
     pub fn has_transactions(&self) -> bool {
         !self.spans.is_empty()
-    }
-
-    /// Returns true if the batch belongs to an aborted transaction.
-    pub fn is_aborted(&self, batch: &LocatedBatchHeader) -> bool {
-        self.outcome_of(batch) == Some(TransactionOutcome::Aborted)
     }
 
     /// Returns the outcome of the transaction that a batch belongs to, or `None` if it belongs to
@@ -152,8 +214,8 @@ impl TransactionHistory {
             let gaps = scan.gaps_between(entry, next_entry);
             next_entry = Some(entry);
             let span = match &entry.event {
-                ProducerEvent::Marker { commit, .. } => {
-                    next_outcome = TransactionOutcome::from_commit(*commit);
+                ProducerEvent::Marker(marker) => {
+                    next_outcome = TransactionOutcome::from_commit(marker.commit);
                     continue;
                 }
                 ProducerEvent::Span(span) => span,
@@ -353,7 +415,7 @@ struct OffsetGap {
 
 enum ProducerEvent {
     Span(TransactionSpan),
-    Marker { commit: bool, time_ms: i64 },
+    Marker(Marker),
 }
 
 struct TimelineEntry {
@@ -387,7 +449,7 @@ impl ProducerEvents {
                 previous.records = previous.records.saturating_add(span.records);
                 return;
             }
-            Some(ProducerEvent::Marker { time_ms, .. }) => span.previous_marker_ms = Some(*time_ms),
+            Some(ProducerEvent::Marker(marker)) => span.previous_marker_ms = Some(marker.time_ms),
             None => {}
         }
         let event = ProducerEvent::Span(span);
@@ -395,10 +457,14 @@ impl ProducerEvents {
     }
 
     /// Appends the marker in the control `record`, which has `gaps_before` gaps before it.
-    fn add_marker(&mut self, gaps_before: usize, record: &Record, time_ms: i64) {
+    fn add_marker(&mut self, gaps_before: usize, record: &Record, offset: i64, time_ms: i64) {
         self.coordinator_epoch = marker_coordinator_epoch(record).unwrap_or(0);
         let commit = is_commit_marker(record);
-        let event = ProducerEvent::Marker { commit, time_ms };
+        let event = ProducerEvent::Marker(Marker {
+            offset,
+            time_ms,
+            commit,
+        });
         self.timeline.push(TimelineEntry { gaps_before, event });
     }
 }
@@ -413,6 +479,7 @@ struct TransactionScan {
     /// The number of offsets since that batch that held data, and so no marker, according to the
     /// headers of damaged batches.
     damaged_data_offsets: u64,
+    has_other_records: bool,
 }
 
 impl TransactionScan {
@@ -452,6 +519,7 @@ impl TransactionScan {
             if batch.is_transactional() {
                 scan.add_batch(reader, batch, range.first, range.last)?;
             }
+            scan.has_other_records |= !batch.is_transactional();
             scan.next_offset = range.last.saturating_add(1);
             scan.damaged_data_offsets = 0;
             previous_batch_end = batch.end();
@@ -501,7 +569,7 @@ impl TransactionScan {
         let events = self.producers.entry(producer).or_default();
         if batch.is_control() {
             if let Some(record) = decode_batch_records(reader, batch)?.records.first() {
-                events.add_marker(gaps_before, record, time_ms);
+                events.add_marker(gaps_before, record, first, time_ms);
             }
             return Ok(());
         }
@@ -531,11 +599,9 @@ fn switch_to_segment<'r, 's>(
     match reader {
         Some(reader) => Ok(reader),
         None => {
-            let InputSegment { path, file, .. } = InputSegment::at_path(segments, path)?;
+            let segment = InputSegment::at_path(segments, path)?;
             // The scan has copied the markers, which then need no read.
-            let batches = BatchReader::with_small_buffer(&**file, path, 0, file.size())
-                .with_parallel_crc_verification(&**file, 0..file.size());
-            Ok(reader.insert(batches.with_read_mode(read_mode)))
+            Ok(reader.insert(segment.batches(0..segment.file.size(), read_mode)))
         }
     }
 }

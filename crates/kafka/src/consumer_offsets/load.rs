@@ -5,13 +5,17 @@
 
 use super::coordinator::{CoordinatorState, RejectedRecord};
 use crate::analysis::consumer::{ServedPartition, fetch};
-use crate::contents::walk::{SegmentFile, SegmentItem, decode_batch_records, none_if_thrown};
+use crate::contents::walk::decode_batch_records;
 use crate::format::batch::HEADER_TO_MAGIC;
+use crate::format::layout;
 use crate::release::GroupCoordinatorBehavior;
 use crate::startup::batches::{BatchReader, LocatedBatchHeader, exception_for_record_error};
 use crate::startup::{BrokerException, StartupContext};
+use crate::survey::intact_batches::for_each_intact_batch;
+use crate::survey::memo::FileMemo;
 use std::collections::BTreeSet;
-use storescope_bytes::store::ReadError;
+use std::rc::Rc;
+use storescope_bytes::store::{ReadError, Store, StorePath};
 use storescope_model::Location;
 
 /// The default of `offsets.load.buffer.size`.
@@ -200,28 +204,27 @@ fn validate_incomplete_batch(
     Ok(())
 }
 
-/// Replays every intact batch of the unmodified segments, including those after damage.
-pub(super) fn replay_intact_batches<'s>(
-    segments: impl Iterator<Item = &'s SegmentFile<'s>>,
+/// Replays every intact batch of the partition in `dir`, including those after damage.
+pub(super) fn replay_intact_batches(
+    store: &Store,
+    dir: &StorePath,
     behavior: GroupCoordinatorBehavior,
-) -> Result<CoordinatorState, ReadError> {
-    let mut groups = CoordinatorState::new(behavior);
-    for segment in segments {
-        let mut batches = segment.batches(0);
-        let mut reader = segment.random_access_reader();
-        let mut search = segment.intact_batch_finder();
-        loop {
-            let batch = match segment.next_item(&mut batches, &mut search)? {
-                SegmentItem::Batch(batch) => batch,
-                SegmentItem::Gap(_) => continue,
-                SegmentItem::End => break,
-            };
-            if none_if_thrown(reader.ensure_valid(&batch))?.is_some() {
-                let records = decode_batch_records(&mut reader, &batch)?.records;
-                // One rejected batch does not invalidate the others.
-                let _refused = groups.apply_batch(&batch, &records);
-            }
-        }
-    }
-    Ok(groups)
+) -> Result<Rc<CoordinatorState>, ReadError> {
+    let folder = store.only_folder(dir);
+    let segments = folder
+        .files()
+        .filter(|(path, _)| path.name().ends_with(layout::LOG));
+    let memo = store
+        .memo
+        .get::<FileMemo<GroupCoordinatorBehavior, CoordinatorState>>();
+    memo.get_or_compute(dir, behavior, segments.map(|(_, file)| file), || {
+        let mut groups = CoordinatorState::new(behavior);
+        for_each_intact_batch(store, dir, &mut |batches, intact| {
+            let records = decode_batch_records(batches, &intact.batch)?.records;
+            // One rejected batch does not invalidate the others.
+            let _refused = groups.apply_batch(&intact.batch, &records);
+            Ok(())
+        })?;
+        Ok(groups)
+    })
 }

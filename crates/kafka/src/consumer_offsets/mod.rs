@@ -26,7 +26,6 @@ use super::analysis::coordinator_log::TransactionCoordinatorLog;
 use super::analysis::losses::CommittedOffsetRanges;
 use super::analysis::retention::downtime;
 use super::analysis::stray;
-use super::contents::walk::{SegmentFile, list_segment_files};
 use super::format::layout::{DirSuffix, GROUPS_TOPIC, parse_dir_name};
 use super::history::recently_deleted_partitions;
 use super::ids;
@@ -36,6 +35,7 @@ use super::startup::StartupContext;
 use super::topics::SHARE_STATE_TOPIC;
 use coordinator::{CommitKey, CoordinatorState, OffsetCommit};
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 use storescope_bytes::store::{ReadError, Store, StorePath};
 use storescope_model::Finding;
 use storescope_model::broker::{RecoveryOptions, RecoveryResult};
@@ -87,15 +87,25 @@ pub(crate) fn collect_consumer_offsets(
     );
 
     let offset_ranges = analysis.partition_offset_ranges(&outcome.partitions)?;
-    let mut input_segments = list_segment_files(original, options);
-    input_segments.retain(|segment| segment.path.as_str().starts_with(GROUPS_TOPIC));
-    let mut groups = analysis.group_progress_rows(&input_segments)?;
+    let mut groups = analysis.group_progress_rows()?;
     incidents::report_commits_in_recreated_partitions(
         &mut analysis.findings,
         &groups,
         loaded_broker,
         |dir| options.has_no_backup || original.host.is_some() || original.is_dir(dir),
     );
+    let hanging = (outcome.findings.iter()).filter(|it| it.id == ids::K_MARKER_LOST);
+    let hanging = BTreeSet::from_iter(hanging.filter_map(|it| Some(&it.place.as_ref()?.file)));
+    for row in groups.iter_mut().filter(|_| !hanging.is_empty()) {
+        let log = analysis.logs.get(&(row.topic.clone(), row.queue_id));
+        let log = log.filter(|log| hanging.contains(&log.dir));
+        if let Some(open) = log.and_then(ServedPartition::oldest_open_transaction) {
+            row.next = resume::next_delivery_before_hanging_transaction(
+                row.next.clone(),
+                open.first_offset,
+            );
+        }
+    }
     if (analysis.logs.keys()).any(|(topic, _)| topic == SHARE_STATE_TOPIC) {
         groups.extend(share_groups::share_group_rows(
             original,
@@ -111,11 +121,6 @@ pub(crate) fn collect_consumer_offsets(
     if (analysis.logs.values()).any(|log| !log.open_transactions.is_empty()) {
         let stopped = downtime(&mut analysis.broker, loaded_broker, i64::MAX).stopped;
         // The age of a transaction is evidence only where the rehearsal has no verdict.
-        let hanging = outcome
-            .findings
-            .iter()
-            .filter(|it| it.id == ids::K_MARKER_LOST);
-        let hanging = BTreeSet::from_iter(hanging.filter_map(|it| Some(&it.place.as_ref()?.file)));
         incidents::report_hanging_transactions(
             &mut analysis.findings,
             analysis
@@ -158,23 +163,18 @@ fn merge_findings(
 /// It reads every intact batch of the groups' state, including those that startup truncates.
 pub(crate) fn committed_offset_ranges(
     original: &Store,
-    options: &RecoveryOptions,
     behavior: GroupCoordinatorBehavior,
 ) -> Result<CommittedOffsetRanges, ReadError> {
-    let mut segments = list_segment_files(original, options);
-    segments.retain(|segment| {
-        parse_dir_name(segment.path.parent().as_str(), &[])
-            .is_some_and(|name| name.topic == GROUPS_TOPIC)
-    });
     let mut ranges = CommittedOffsetRanges::new();
     let mut add = |topic: &str, partition: i32, offset: i64| {
         let range = (ranges.entry(format!("{topic}-{partition}"))).or_insert(offset..=offset);
         *range = offset.min(*range.start())..=offset.max(*range.end());
     };
-    for partition_segments in
-        segments.chunk_by(|left, right| left.path.parent() == right.path.parent())
-    {
-        let state = load::replay_intact_batches(partition_segments.iter(), behavior)?;
+    let holds_groups = |dir: &&StorePath| {
+        parse_dir_name(dir.as_str(), &[]).is_some_and(|name| name.topic == GROUPS_TOPIC)
+    };
+    for dir in original.dirs().filter(holds_groups) {
+        let state = load::replay_intact_batches(original, dir, behavior)?;
         for (key, commit) in state.commits().iter().filter(|(_, it)| it.has_offset()) {
             add(
                 &key.topic,
@@ -320,12 +320,9 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
     }
 
     /// Returns the committed offset and resume point of each group in each partition.
-    /// Commits that startup truncates are read from `input_segments` for comparison. Also adds the
+    /// Commits that startup truncates are read from the input for comparison. Also adds the
     /// findings about remote groups and about lost, expiring or out-of-range commits.
-    fn group_progress_rows(
-        &mut self,
-        input_segments: &[SegmentFile<'_>],
-    ) -> Result<Vec<GroupProgress>, ReadError> {
+    fn group_progress_rows(&mut self) -> Result<Vec<GroupProgress>, ReadError> {
         // The logs are cloned, because loading one needs both it and `self` to be mutable.
         let offsets_logs: Vec<ServedPartition> = self
             .logs
@@ -337,7 +334,7 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
         let mut rows = Vec::new();
         let deleted = recently_deleted_partitions(self.broker.store);
         for mut log in offsets_logs {
-            let partition_rows = self.rows_for_offsets_partition(&mut log, input_segments)?;
+            let partition_rows = self.rows_for_offsets_partition(&mut log)?;
             incidents::report_lost_or_expiring_commits(
                 &mut self.findings,
                 &log.dir,
@@ -352,12 +349,11 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
     }
 
     /// Returns the rows of the groups in one partition of `__consumer_offsets`: one for each
-    /// partition that a group has committed, had committed in `input_segments`, or subscribes to.
+    /// partition that a group has committed, had committed in the input, or subscribes to.
     /// Also adds a finding if the coordinator fails to load the partition.
     fn rows_for_offsets_partition(
         &mut self,
         log: &mut ServedPartition,
-        input_segments: &[SegmentFile<'_>],
     ) -> Result<Vec<GroupProgress>, ReadError> {
         let behavior = self.broker.policy.coordinator;
         let (state, failure) = load::load_as_coordinator(&mut self.broker, log)?;
@@ -365,12 +361,9 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
         let may_lose_commits =
             failure.is_some() || self.truncated_partitions.contains(log.dir.as_str());
         let input_state = if may_lose_commits {
-            let segments = input_segments
-                .iter()
-                .filter(|segment| segment.path.parent() == log.dir);
-            load::replay_intact_batches(segments, behavior)?
+            load::replay_intact_batches(self.broker.store, &log.dir, behavior)?
         } else {
-            CoordinatorState::new(behavior)
+            Rc::new(CoordinatorState::new(behavior))
         };
         let input_commits = input_state.commits();
         if let Some(failure) = &failure {

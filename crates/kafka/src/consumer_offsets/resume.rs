@@ -206,6 +206,24 @@ pub(super) fn next_delivery_after_commit_expiry(
     )
 }
 
+/// Returns `next` for a partition in which a transaction hangs at `offset`. A group with
+/// `read_committed` stops there, unless something else stops it first.
+pub(super) fn next_delivery_before_hanging_transaction(
+    next: NextDelivery,
+    offset: i64,
+) -> NextDelivery {
+    if ![reasons::K_GOES_ON, reasons::K_WAITS, reasons::K_AGAIN].contains(&next.why.id.as_str()) {
+        return next;
+    }
+    NextDelivery {
+        why: Explanation::new(
+            reasons::K_STOPS,
+            facts! { offset = offset, transaction = offset },
+        ),
+        ..next
+    }
+}
+
 /// What an expired commit costs. A group that resets to the log start receives `again` messages
 /// twice, and one that resets to the log end misses `skipped` messages.
 #[derive(Clone, Copy, Default)]

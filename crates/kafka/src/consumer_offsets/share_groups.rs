@@ -8,13 +8,13 @@
 
 use super::{incidents, reasons, resume};
 use crate::analysis::consumer::{LoadedBroker, ServedPartition};
-use crate::analysis::intact_batches::for_each_intact_record;
 use crate::analysis::offset_set::OffsetSet;
 use crate::format::layout::{self, PartitionDirName};
 use crate::format::share_record::{ShareKey, decode_initialized_partitions, decode_share_record};
 use crate::history::read_topic_id;
 use crate::ids;
 use crate::release::Release;
+use crate::survey::intact_batches::for_each_intact_record;
 use crate::topics::SHARE_STATE_TOPIC;
 use std::collections::{BTreeMap, BTreeSet};
 use storescope_bytes::decode::java;

@@ -2,10 +2,10 @@
 //! one batch does not read all earlier ones.
 
 use super::index_file::{IndexFileKind, written_entry_count};
-use super::next_batch::IntactBatchFinder;
 use crate::format::index::OFFSET_ENTRY;
 use crate::format::layout;
 use crate::startup::batches::LocatedBatchHeader;
+use crate::survey::next_batch::IntactBatchFinder;
 use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
 
 /// Returns a batch boundary at or before `position`, from which a scan can start. That is the

@@ -3,7 +3,6 @@
 //! | module | purpose |
 //! |---|---|
 //! | `walk` | iterates over segments, batches and records, and continues after damage |
-//! | `next_batch` | finds the next intact batch after damage |
 //! | `anchor` | finds a batch boundary near a byte position |
 //! | [`records`] | records as table rows, and the details of one record |
 //! | [`entries`] | index entries as table rows, each checked against its batch |
@@ -20,7 +19,6 @@ pub mod entries;
 pub(crate) mod index_file;
 pub mod inspect;
 pub mod look_up;
-pub(crate) mod next_batch;
 pub(crate) mod record_fields;
 pub mod records;
 pub(crate) mod segment_log;

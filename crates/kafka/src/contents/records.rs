@@ -19,8 +19,10 @@ use crate::format::record::{DecodedRecords, Record};
 use crate::startup::BrokerException;
 use crate::startup::axis::SegmentDiagramLayout;
 use crate::startup::batches::{BatchReader, LocatedBatchHeader};
+use crate::survey::runs::BatchRun;
+use crate::survey::segments::InputSegment;
 use storescope_bytes::decode::num::{long_len, long_of, u64_of};
-use storescope_bytes::decode::{FieldRow, FieldTree, Value, hex, java};
+use storescope_bytes::decode::{FieldRow, FieldTree, Value, hex};
 use storescope_bytes::store::find::end_of_data;
 use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
 use storescope_model::Location;
@@ -31,7 +33,6 @@ use storescope_model::contents::rows::{
     PayloadPart, RecoveredLogState, RowContent, ScanPosition, TextPrefix,
 };
 use storescope_model::facts;
-use storescope_model::result::outcome::LARGE_LOG_BYTES;
 
 /// Passes the rows that match `filter` to `on_match`, beginning at `from`. Stops after about
 /// `budget` bytes or when `on_match` returns false. `on_match` receives the position of the row's
@@ -77,8 +78,7 @@ pub(crate) fn search_with_records(
     let mut bytes_before = sizes.take(from.file).fold(0, u64::saturating_add);
     let mut budget_left = budget;
     for (index, segment) in segments.iter().enumerate().skip(from.file) {
-        let next = segments.get(index.saturating_add(1)).map(|next| next.path);
-        if !may_have_matches(filter, segment.path, next, total_bytes) {
+        if !may_have_matches(store, filter, segment)? {
             bytes_before = bytes_before.saturating_add(segment.file.size());
             continue;
         }
@@ -112,28 +112,22 @@ pub(crate) fn search_with_records(
     })
 }
 
-/// Returns false if the names of a segment and of the `next` one show that no row matches. A
-/// damaged batch can claim any offset, so the names' offsets are trusted only in a large log.
+/// Returns false if no row of `segment` can match. A damaged batch can claim any offset, so a
+/// segment is passed over for its offsets only if it is undamaged.
 fn may_have_matches(
+    store: &Store,
     filter: &Filter,
-    segment: &StorePath,
-    next: Option<&StorePath>,
-    log_bytes: u64,
-) -> bool {
-    let TopicPartition { topic, partition } = TopicPartition::from_segment_path(segment);
-    // The `.swap` segment of an interrupted compaction overlaps its neighbours.
-    let base_offset = |path: &StorePath| java::parse_long(path.name().strip_suffix(layout::LOG)?);
-    let is_outside = match (&filter.queue_offset, base_offset(segment)) {
-        (Some(wanted), Some(base)) if log_bytes > LARGE_LOG_BYTES => {
-            let next = next.filter(|next| next.parent() == segment.parent());
-            *wanted.end() < base
-                || next
-                    .and_then(base_offset)
-                    .is_some_and(|end| end <= *wanted.start())
-        }
-        _ => false,
+    segment: &SegmentFile<'_>,
+) -> Result<bool, ReadError> {
+    let TopicPartition { topic, partition } = TopicPartition::from_segment_path(segment.path);
+    let is_of_partition = filter.matches_partition(&topic, partition);
+    let Some(wanted) = filter.queue_offset.as_ref().filter(|_| is_of_partition) else {
+        return Ok(is_of_partition);
     };
-    filter.matches_partition(&topic, partition) && !is_outside
+    let survey = InputSegment::new(store, segment.path, segment.file).survey(segment.read_mode)?;
+    let is_outside =
+        |run: &BatchRun| *wanted.end() < run.first.base || run.last.last < *wanted.start();
+    Ok(survey.has_damage() || !survey.runs().all(is_outside))
 }
 
 /// Builds the rows of one segment.

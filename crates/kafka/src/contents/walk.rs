@@ -3,7 +3,6 @@
 //!
 //! `crate::startup::segment` reproduces how a starting broker reads segments.
 
-use super::next_batch::IntactBatchFinder;
 use super::record_fields;
 use crate::format::batch::CODEC_MASK;
 use crate::format::compression::Codec;
@@ -13,6 +12,7 @@ use crate::format::record::{DecodedRecords, Record, RecordError};
 use crate::release::SegmentReadMode;
 use crate::startup::BrokerException;
 use crate::startup::batches::{BatchReader, LocatedBatchHeader};
+use crate::survey::next_batch::IntactBatchFinder;
 use crate::{options, release, rules};
 use std::rc::Rc;
 use storescope_bytes::store::find::end_of_data;
@@ -27,7 +27,7 @@ pub(crate) use crate::startup::none_if_thrown;
 pub(crate) struct SegmentFile<'s> {
     pub path: &'s StorePath,
     pub file: &'s Rc<dyn ReadAt>,
-    read_mode: SegmentReadMode,
+    pub read_mode: SegmentReadMode,
     largest: Option<i32>,
 }
 

@@ -159,6 +159,12 @@ pub(crate) fn has_record_for_every_offset(batch: &[u8]) -> bool {
     })
 }
 
+/// Returns true if a header names a known codec, and states one record for each of its offsets.
+pub(crate) fn states_record_for_every_offset(header: &BatchHeader) -> bool {
+    let codec_id = header.attributes().unwrap_or(0) & batch::CODEC_MASK;
+    count_if_one_per_offset(header).is_some() && Codec::from_id(codec_id.into()).is_some()
+}
+
 /// Returns the record count of a complete header, if it is within storescope's limit and equals the
 /// number of offsets.
 fn count_if_one_per_offset(header: &BatchHeader) -> Option<i32> {

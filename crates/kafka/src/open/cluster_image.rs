@@ -5,13 +5,13 @@
 //! controllers before it loads its logs. Source: `MetadataLoader`, `MetadataBatchLoader`,
 //! `MetadataDelta#replay`.
 
-use crate::contents::next_batch::IntactBatchFinder;
 use crate::format::layout::{self, SnapshotState};
 use crate::format::metadata_record::{self, MetadataRecord};
 use crate::format::record::{DecodedRecords, Record};
 use crate::format::schema::{self, Members, SchemaValue};
 use crate::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::startup::{BrokerException, StartupResult};
+use crate::survey::next_batch::IntactBatchFinder;
 use std::collections::{BTreeMap, BTreeSet};
 use storescope_bytes::decode::num::u64_of;
 use storescope_bytes::store::{ReadError, Store, StorePath};

@@ -2,17 +2,15 @@
 //! format.
 
 use super::cluster::is_kraft_meta_properties;
-use crate::contents::walk::{
-    SegmentFile, SegmentItem, batch_compression_codec, list_segment_files,
-};
+use crate::contents::walk::{batch_compression_codec, list_segment_files};
 use crate::format::compression::Codec;
 use crate::format::layout::{self, DirSuffix};
-use crate::release::Release;
+use crate::release::{Release, SegmentReadMode};
 use crate::startup::batches::LocatedBatchHeader;
+use crate::survey::segments::InputSegment;
 use storescope_bytes::store::{ReadError, Store, StorePath};
 use storescope_model::Location;
 use storescope_model::broker::RecoveryOptions;
-use storescope_model::result::outcome::LARGE_LOG_BYTES;
 use storescope_model::versions::newer_format::NewerFormat;
 
 /// The last release that changed the format of a batch. It added zstd.
@@ -27,36 +25,9 @@ pub(crate) fn find_newer_format(
     if in_listing.is_some() || release.is_since(NEWEST_BATCH_FORMAT) {
         return Ok(in_listing);
     }
-    // The default options select the newest release, which reads every format.
-    let mut segments = list_segment_files(store, &RecoveryOptions::default());
-    if store.bytes() > LARGE_LOG_BYTES {
-        // A partition's last segment usually has its newest formats, and a startup must be quick.
-        segments.reverse();
-        segments.dedup_by_key(|segment| segment.path.parent());
-    }
-    first_newer_batch(&segments, release)
-}
-
-/// Searches the segments of a large log that [`find_newer_format`] leaves out.
-pub(crate) fn find_newer_format_in_old_segments(
-    store: &Store,
-    release: &Release,
-) -> Result<Option<NewerFormat>, ReadError> {
-    if release.is_since(NEWEST_BATCH_FORMAT) || store.bytes() <= LARGE_LOG_BYTES {
-        return Ok(None);
-    }
-    first_newer_batch(
-        &list_segment_files(store, &RecoveryOptions::default()),
-        release,
-    )
-}
-
-fn first_newer_batch(
-    segments: &[SegmentFile<'_>],
-    release: &Release,
-) -> Result<Option<NewerFormat>, ReadError> {
-    for segment in segments {
-        if let Some(format) = newer_batch(segment, release)? {
+    for segment in list_segment_files(store, &RecoveryOptions::default()) {
+        let segment = InputSegment::new(store, segment.path, segment.file);
+        if let Some(format) = newer_batch(&segment, release)? {
             return Ok(Some(format));
         }
     }
@@ -86,25 +57,22 @@ fn formats_in_listing(store: &Store) -> impl Iterator<Item = NewerFormat> {
 
 /// Returns the first batch of a segment that has a valid checksum, and that `release` cannot read.
 fn newer_batch(
-    segment: &SegmentFile<'_>,
+    segment: &InputSegment,
     release: &Release,
 ) -> Result<Option<NewerFormat>, ReadError> {
-    let mut batches = segment.batches(0);
-    let mut finder = segment.intact_batch_finder();
-    loop {
-        let batch = match segment.next_item(&mut batches, &mut finder)? {
-            SegmentItem::Batch(batch) => batch,
-            SegmentItem::Gap(_) => continue,
-            SegmentItem::End => return Ok(None),
-        };
-        if let Some((name, since)) = batch_format(&batch)
-            && !release.is_since(since)
-            && finder.intact_batch_at(batch.position)?.is_some()
-        {
-            let place = Location::before(segment.path, batch.position, batch.size);
-            return Ok(Some(NewerFormat { place, name, since }));
-        }
-    }
+    let newer = |batch: &LocatedBatchHeader| {
+        let (name, since) = batch_format(batch).filter(|(_, since)| !release.is_since(since))?;
+        let place = Location::before(&segment.path, batch.position, batch.size);
+        Some(NewerFormat { place, name, since })
+    };
+    let survey = segment.survey(SegmentReadMode::Batches)?;
+    let Some(run) = (survey.runs()).find(|run| run.has_zstd || newer(&run.first.batch).is_some())
+    else {
+        return Ok(None);
+    };
+    let batches = segment.intact_batches(run.bytes(), SegmentReadMode::Batches);
+    let mut formats = batches.map(|intact| Ok(newer(&intact?.batch)));
+    formats.find_map(Result::transpose).transpose()
 }
 
 /// Returns the name of a batch's format and the first release that reads it, or `None` if every

@@ -5,6 +5,7 @@ use crate::analysis::consumer::{LoadedBroker, ServedPartition};
 use crate::format::{layout, snapshot};
 use crate::ids;
 use crate::startup::batches::read_small_file;
+use crate::survey::segments::InputSegment;
 use std::collections::{BTreeMap, BTreeSet};
 use storescope_bytes::store::{ReadError, Store, StorePath};
 use storescope_model::broker::advisor::SimulatedStartup;
@@ -26,7 +27,11 @@ pub(crate) fn padding_notes(
     for path in paths {
         let policy = strictest_possible(&loaded.policy, trial.edited, path);
         if let Some(file) = trial.edited.get(path)
-            && let Some(limit) = BatchLimit::of_segment(&**file, path, trial.asked, &policy)?
+            && let Some(limit) = BatchLimit::of_segment(
+                &InputSegment::new(trial.edited, path, file),
+                trial.asked,
+                &policy,
+            )?
             && let Some(batch) = limit.doubtful_padding()
         {
             let facts =

@@ -16,13 +16,14 @@
 
 use super::{message_limit, padding};
 use crate::analysis::batch_limits::{BatchLimit, strictest_possible};
-use crate::analysis::offset_evidence::intact_batch_at;
 use crate::analysis::transactions::MissingTransactionMarker;
 use crate::format::batch::{self, HEADER, HEADER_U64, LOG_OVERHEAD, MARKER_BYTES, computed_crc};
 use crate::format::layout;
 use crate::format::record::Record;
 use crate::release::{ReleaseBehavior, SegmentReadMode};
 use crate::startup::batches::{BatchReader, LocatedBatchHeader};
+use crate::survey::runs::intact_batch_at;
+use crate::survey::segments::InputSegment;
 use crate::writing::batch::{BatchHeaderFields, encode_with_base_timestamp};
 use std::ops::Range;
 use storescope_bytes::decode::num::{long_len, long_of, u64_of, usize_of};
@@ -107,7 +108,8 @@ pub(super) fn close_holes(
         else {
             continue;
         };
-        let writes = close_within_limits(store, &**file, path, broker, holes)?;
+        let writes =
+            close_within_limits(store, &InputSegment::new(store, path, file), broker, holes)?;
         if !writes.is_empty() {
             edits.extend(writes);
             edits.extend(existing_offset_index(store, path).map(Edit::delete));
@@ -120,11 +122,11 @@ pub(super) fn close_holes(
 /// If that is above the broker's limit, the edits also raise it.
 fn close_within_limits(
     store: &Store,
-    file: &dyn ReadAt,
-    path: &StorePath,
+    segment: &InputSegment,
     TargetBroker { options, policy }: TargetBroker<'_>,
     holes: &[MissingBatchRange],
 ) -> Result<Vec<Edit>, ReadError> {
+    let (file, path) = (&*segment.file, &segment.path);
     let close = |max_batch_bytes| {
         let rewriter = SegmentRewriter {
             file,
@@ -137,7 +139,7 @@ fn close_within_limits(
         rewriter.close_all(holes)
     };
     let strictest = strictest_possible(policy, store, path);
-    let limit = BatchLimit::of_segment(file, path, options, &strictest)?;
+    let limit = BatchLimit::of_segment(segment, options, &strictest)?;
     let mut best = close(limit.as_ref().map_or(MAX_PADDED_BYTES, BatchLimit::certain))?;
     let limit = limit.filter(|_| policy.replicated_batch_limit.is_some());
     let allowed = limit.as_ref().map_or(u64::MAX, BatchLimit::likely);

@@ -1,12 +1,12 @@
 //! Tells which files of a log directory no repair may discard, and what they hold.
 
-use crate::analysis::offset_evidence::intact_batch_at;
-use crate::contents::next_batch::IntactBatchFinder;
 use crate::format::layout::{self, DirSuffix};
 use crate::ids;
 use crate::open::is_log_dir;
 use crate::open::missing_directories::configured_directories;
 use crate::startup::batches::{BatchReader, record_count};
+use crate::survey::next_batch::IntactBatchFinder;
+use crate::survey::runs::intact_batch_at;
 use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
 use storescope_model::broker::{Expendable, MessageTally, RecoveryOptions};
 use storescope_model::edit::Edit;

@@ -3,8 +3,6 @@
 
 use super::served_partitions;
 use crate::analysis::batch_limits::{BROKER_LIMIT_KEY, TOPIC_LIMIT_KEY};
-use crate::analysis::losses::input_segments;
-use crate::analysis::offset_evidence::InputSegment;
 use crate::format::batch::LOG_OVERHEAD;
 use crate::format::layout;
 use crate::ids;
@@ -12,6 +10,7 @@ use crate::options;
 use crate::release::{ReleaseBehavior, SegmentReadMode};
 use crate::startup::batches::BatchReader;
 use crate::startup::{BrokerException, none_if_thrown};
+use crate::survey::segments::{InputSegment, input_segments};
 use std::collections::BTreeMap;
 use storescope_bytes::decode::num::long_of;
 use storescope_bytes::store::{ReadError, Store};

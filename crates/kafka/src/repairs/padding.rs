@@ -2,11 +2,11 @@
 //! stream. Its records, offsets, timestamps and producer stay the same.
 
 use super::filler::{LENGTH, length_field, overwrite_at, update_crc};
-use crate::analysis::repair_traces::{codec_of, payload_position};
 use crate::format::batch::{self, HEADER};
 use crate::format::compression::{Codec, CodecChecks, decompress_stream};
 use crate::format::padded_gzip::{self, OriginalBatch};
 use crate::startup::batches::{LocatedBatchHeader, legacy_message};
+use crate::survey::repair_traces::{codec_of, payload_position};
 
 const GZIP: i16 = 1;
 /// The position of the attributes in a v2 batch.

@@ -4,10 +4,10 @@ use super::filler::{self, MissingBatchRange, TargetBroker};
 use super::removal;
 use super::segments::{self, SegmentRepairs};
 use crate::analysis::coordinator_log::TransactionCoordinatorLog;
-use crate::analysis::losses::input_segments;
-use crate::analysis::offset_evidence::{scan_known_offsets, scan_offsets};
 use crate::analysis::transactions::{MissingTransactionMarker, TransactionHistory};
 use crate::format::layout;
+use crate::survey::offset_evidence::scan_offsets;
+use crate::survey::segments::input_segments;
 use storescope_bytes::store::{ReadError, Store, StorePath};
 use storescope_model::edit::{self, Edit};
 
@@ -42,7 +42,7 @@ pub(super) fn repair_partition(
         && (is_damaged || appends_markers)
     {
         let segments = input_segments(restored, read_mode, dir)?;
-        let runs = scan_known_offsets(&segments, read_mode, &mut drop)?;
+        let runs = scan_offsets(&segments, read_mode, &mut drop)?.runs;
         let history =
             TransactionHistory::read(store, &name, &segments, &runs, read_mode, coordinator)?;
         assign_markers(history.missing_markers, &mut repaired.holes);

@@ -7,13 +7,13 @@ use super::{
     partition_metadata, refetch, removal, rename_to_canonical_segment_name,
     repair_for_loaded_broker, repair_partitions, tiered_epochs, topic_ids,
 };
-use crate::analysis::offset_evidence::intact_batch_at;
 use crate::format::layout;
 use crate::open::replicas::{NodeReplicationState, is_broker_only};
 use crate::rehearsal;
 use crate::release::ReleaseBehavior;
 use crate::startup::batches::BatchReader;
 use crate::startup::log_dir::misnamed_folders;
+use crate::survey::runs::intact_batch_at;
 use crate::{ids, rules};
 use std::collections::{BTreeMap, BTreeSet};
 use storescope_bytes::store::{ReadError, Store, StorePath};

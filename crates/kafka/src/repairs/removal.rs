@@ -1,12 +1,13 @@
 //! Removes batches that have a valid checksum, but that the broker or a client cannot read.
 
 use super::filler::{self, MissingBatchRange, TargetBroker, valid_leader_epoch};
-use crate::analysis::losses::input_segments;
-use crate::analysis::offset_evidence::{IntactBatch, OutdatedFiller, intact_batch_at};
 use crate::analysis::transactions::MissingTransactionMarker;
 use crate::format::record;
 use crate::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::startup::none_if_thrown;
+use crate::survey::offset_evidence::OutdatedFiller;
+use crate::survey::runs::{IntactBatch, intact_batch_at};
+use crate::survey::segments::input_segments;
 use storescope_bytes::store::{ReadError, Store, StorePath};
 use storescope_model::edit::Edit;
 

@@ -13,10 +13,6 @@ use super::filler::{
     valid_leader_epoch,
 };
 use super::padding::{ATTRIBUTES, LEGACY_CRC};
-use crate::analysis::losses::input_segments;
-use crate::analysis::offset_evidence::{
-    InputSegment, KnownOffsetRange, OffsetEvidence, OutdatedFiller, intact_batch_at, scan_offsets,
-};
 use crate::analysis::offset_set::OffsetSet;
 use crate::format::batch::{HEADER, LOG_OVERHEAD, computed_crc};
 use crate::format::legacy::LegacyMessage;
@@ -24,6 +20,11 @@ use crate::rehearsal::is_decodable;
 use crate::release::SegmentReadMode;
 use crate::startup::batches::BatchReader;
 use crate::startup::none_if_thrown;
+use crate::survey::offset_evidence::{
+    ConsecutiveBatches, KnownOffsetRange, OffsetEvidence, OutdatedFiller, scan_offsets,
+};
+use crate::survey::runs::intact_batch_at;
+use crate::survey::segments::{InputSegment, input_segments};
 use std::iter::Peekable;
 use std::ops::Range;
 use storescope_bytes::decode::crc::{CASTAGNOLI, IEEE, flipped_bit, locate_single_corrupt_byte};
@@ -94,18 +95,10 @@ pub(super) fn repair_segments(
 ) -> Result<SegmentRepairs, ReadError> {
     let segments = input_segments(store, read_mode, dir)?;
     let scanned = scan_offsets(&segments, read_mode, &mut drop)?;
-    let runs = scanned.runs;
-    let mut read_error = None;
-    let ranges = runs.iter().flat_map(|run| run.ranges(&segments, read_mode));
-    let ranges = ranges.map_while(|ranges| ranges.map_err(|error| read_error = Some(error)).ok());
-    let repaired = repair_between_batches(
-        ranges.filter_map(ReadableBatch::from_range),
-        &segments,
-        read_mode,
-    );
+    let readable = scanned.runs.into_iter().flat_map(ReadableBatch::of_run);
     Ok(SegmentRepairs {
         outdated_fillers: scanned.outdated_fillers,
-        ..read_error.map_or(repaired, Err)?
+        ..repair_between_batches(readable.flatten(), &segments, read_mode)?
     })
 }
 
@@ -126,7 +119,8 @@ fn repair_between_batches(
     Ok(repairer.finish())
 }
 
-/// A batch whose records can be read, with its true offsets.
+/// A batch whose records can be read, with its true offsets. It can also stand for all batches of a
+/// run but the last, which alone can conflict with what follows.
 struct ReadableBatch {
     path: StorePath,
     position: u64,
@@ -139,6 +133,18 @@ struct ReadableBatch {
 }
 
 impl ReadableBatch {
+    fn of_run(run: ConsecutiveBatches) -> [Option<Self>; 2] {
+        let mut first = Self::from_range(run.first_range);
+        let last = first
+            .as_mut()
+            .zip(run.last_batch)
+            .and_then(|(first, last)| {
+                (first.end, first.last_offset) = (last.batch.position, last.base.saturating_sub(1));
+                Self::from_range(last.into_offset_range(&first.path))
+            });
+        [first, last]
+    }
+
     fn from_range(ranges: KnownOffsetRange) -> Option<Self> {
         let (path, batch, has_wrong_base) = match ranges.evidence {
             OffsetEvidence::Batch(path, batch) => (path, batch, false),

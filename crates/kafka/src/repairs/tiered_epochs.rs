@@ -5,7 +5,6 @@
 //! (`RemoteLogManager`, `deleteLogSegmentsDueToLeaderEpochCacheTruncation`). No undo file can bring
 //! those segments back.
 
-use crate::analysis::intact_batches::for_each_intact_batch;
 use crate::analysis::remote_segments::{RemoteLog, read_remote_logs};
 use crate::format::checkpoint;
 use crate::format::layout::{self, DirSuffix};
@@ -15,6 +14,7 @@ use crate::ids;
 use crate::open::cluster_image::ClusterImage;
 use crate::open::directories::read_offset_checkpoint;
 use crate::options::REMOTE_STORAGE;
+use crate::survey::intact_batches::for_each_intact_batch;
 use crate::topics::{self, REMOTE_METADATA_TOPIC};
 use std::collections::{BTreeMap, BTreeSet};
 use storescope_bytes::store::{ReadError, Store, StorePath};

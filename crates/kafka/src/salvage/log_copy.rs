@@ -4,11 +4,6 @@
 use super::read_if_present;
 use super::splice::Partition;
 use crate::analysis::absent::lost_start;
-use crate::analysis::losses;
-use crate::analysis::offset_evidence::{
-    InputSegment, KnownOffsetRange, OffsetEvidence, intact_batch_at, scan_offsets,
-};
-use crate::analysis::repair_traces::{codec_of, original_of_padded};
 use crate::contents::walk::requested_release;
 use crate::format::checkpoint;
 use crate::format::compression::Codec;
@@ -20,6 +15,10 @@ use crate::open::leader_epochs::read_leader_epochs;
 use crate::open::replicas::NodeReplicationState;
 use crate::release::SegmentReadMode;
 use crate::startup::batches::BatchReader;
+use crate::survey::offset_evidence::{KnownOffsetRange, OffsetEvidence, scan_offsets};
+use crate::survey::repair_traces::{codec_of, original_of_padded};
+use crate::survey::runs::intact_batch_at;
+use crate::survey::segments::{InputSegment, input_segments};
 use crate::topics;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -69,7 +68,7 @@ pub(super) fn read_partition_replicas(
         let (segments, topic_id) = match retired.contains(&dir) {
             true => (Vec::new(), None),
             false => (
-                losses::input_segments(store, read_mode, &dir)?,
+                input_segments(store, read_mode, &dir)?,
                 read_topic_id(store, &dir)?,
             ),
         };

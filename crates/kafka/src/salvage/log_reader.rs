@@ -1,14 +1,13 @@
 //! Reads a partition from any offset, past any damage.
 
-use crate::analysis::losses::input_segments;
-use crate::analysis::offset_evidence::InputSegment;
 use crate::contents::anchor::{indexed_batch_before, indexed_batch_start};
-use crate::contents::next_batch::IntactBatchFinder;
 use crate::contents::records::key_or_value_preview;
 use crate::contents::walk::{decode_batch_records, none_if_thrown, requested_release};
 use crate::format::layout::{self, DirSuffix, PartitionDirName};
 use crate::release::SegmentReadMode;
 use crate::startup::batches::BatchReader;
+use crate::survey::next_batch::IntactBatchFinder;
+use crate::survey::segments::{InputSegment, input_segments};
 use crate::topics;
 use storescope_bytes::store::find::end_of_data;
 use storescope_bytes::store::{ReadError, Store, StorePath};
@@ -70,7 +69,9 @@ impl SegmentReader<'_> {
         mut position: u64,
         visit: &mut dyn FnMut(LogRecord) -> bool,
     ) -> Result<bool, ReadError> {
-        let InputSegment { base, path, file } = self.segment;
+        let InputSegment {
+            base, path, file, ..
+        } = self.segment;
         let data_end = end_of_data(&**file, 0).map_err(|error| error.in_file(path.as_str()))?;
         let mut batches = BatchReader::with_small_buffer(&**file, path, position, file.size())
             .with_read_mode(self.read_mode);

@@ -3,8 +3,8 @@
 //! Offsets do not show damage in a compacted log or at the end of a log, and bytes do not show a
 //! segment's zeroed end. Both are therefore counted, and the higher count is taken.
 
-use crate::analysis::offset_evidence::InputSegment;
 use crate::startup::batches::LocatedBatchHeader;
+use crate::survey::segments::InputSegment;
 use std::collections::BTreeMap;
 use storescope_bytes::store::find::end_of_data;
 use storescope_bytes::store::{ReadError, StorePath};

@@ -4,9 +4,9 @@
 //! clean shutdown (`LogLoader#loadSegmentFiles`), which also rebuilds its transaction index, its
 //! epochs and the producers' state.
 
-use crate::analysis::offset_evidence::InputSegment;
 use crate::format::batch::{HEADER_U64, LOG_OVERHEAD};
 use crate::format::{checkpoint, layout};
+use crate::survey::segments::InputSegment;
 use std::collections::BTreeMap;
 use storescope_bytes::decode::Cursor;
 use storescope_bytes::decode::num::{java_int, pos_of, u64_of, usize_of};

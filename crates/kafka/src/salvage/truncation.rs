@@ -8,7 +8,6 @@
 //! A single 3.x node keeps its epoch after a crash. There the evidence is a group whose committed
 //! offset went back, while the record that it had consumed last is newer than that commit.
 
-use crate::analysis::offset_evidence::{self, InputSegment};
 use crate::contents::segment_log::SegmentLookup;
 use crate::contents::walk::{
     SegmentItem, decode_batch_records, list_segment_files, none_if_thrown, requested_release,
@@ -21,6 +20,8 @@ use crate::ids;
 use crate::open::leader_epochs::LeaderEpochs;
 use crate::release::SegmentReadMode;
 use crate::startup::batches::BatchReader;
+use crate::survey::offset_evidence::scan_offsets;
+use crate::survey::segments::InputSegment;
 use std::collections::{BTreeMap, BTreeSet};
 use storescope_bytes::decode::num::pos_of;
 use storescope_bytes::store::{ReadError, Store, StorePath};
@@ -383,15 +384,10 @@ pub(super) fn truncated_segments(
     let mut truncated = Vec::new();
     for entry in entries {
         let path = dir.join(&entry.name);
-        let (Ok(base), Some(file)) = (layout::offset_from_name(&entry.name), store.get(&path))
-        else {
+        let (Ok(_), Some(file)) = (layout::offset_from_name(&entry.name), store.get(&path)) else {
             continue;
         };
-        let segment = InputSegment {
-            base,
-            path,
-            file: file.clone(),
-        };
+        let segment = InputSegment::new(store, &path, file);
         if begins_after_its_epoch(&segment, &epochs)? {
             truncated.push(segment);
         }
@@ -406,7 +402,9 @@ fn begins_after_its_epoch(
     segment: &InputSegment,
     epochs: &LeaderEpochs,
 ) -> Result<bool, ReadError> {
-    let InputSegment { base, path, file } = segment;
+    let InputSegment {
+        base, path, file, ..
+    } = segment;
     let mut batches = BatchReader::with_small_buffer(&**file, path, 0, file.size());
     let first_batch = none_if_thrown(batches.next())?.flatten();
     let epoch_end = first_batch
@@ -422,7 +420,8 @@ fn deleted_segments_finding(
     read_mode: SegmentReadMode,
 ) -> Result<Option<Finding>, ReadError> {
     let segments = truncated_segments(store, dir)?;
-    let last = offset_evidence::scan_known_offsets(&segments, read_mode, &mut drop)?
+    let last = scan_offsets(&segments, read_mode, &mut drop)?
+        .runs
         .iter()
         .map(|run| run.last)
         .max();

@@ -158,15 +158,20 @@ impl<'f> BatchReader<'f> {
     ///
     /// `batch` and the skipped batches are data batches with the same attributes, consecutive
     /// offsets, and as many records as offsets. [`Self::is_known_to_have_every_offset`] gives the
-    /// same answer for all of them.
-    pub fn skip_continuation(&mut self, batch: &LocatedBatchHeader) -> Option<Range<i64>> {
+    /// same answer for all of them. `accept` gets the position, the size and the offsets of each,
+    /// and can end the skipping before it.
+    pub fn skip_continuation(
+        &mut self,
+        batch: &LocatedBatchHeader,
+        accept: impl FnMut(u64, u64, &Range<i64>) -> bool,
+    ) -> Option<Range<i64>> {
         if !batch.crc_verified || self.max_message_size.is_some() {
             return None;
         }
         // Some releases throw at a position that overflows a Java `int`.
         let limit = self.end.min(JAVA_INT_MAX);
         let verified = self.verified.as_mut()?;
-        let offsets = verified.skip_continuation(batch.position, limit)?;
+        let offsets = verified.skip_continuation(batch.position, limit, accept)?;
         self.position = verified.next_position();
         Some(offsets)
     }
@@ -401,19 +406,6 @@ impl<'f> BatchReader<'f> {
         batch: &LocatedBatchHeader,
     ) -> StartupResult<DecodedRecords> {
         self.decode_with(batch, record::decode_records_until_error)
-    }
-
-    /// Like [`Self::records`], for a caller that makes a reader for each batch. `used` carries the
-    /// file's decompression budget.
-    pub(crate) fn records_within_budget(
-        &mut self,
-        batch: &LocatedBatchHeader,
-        used: &mut u64,
-    ) -> StartupResult<DecodedRecords> {
-        self.decoded_bytes = *used;
-        let records = self.records(batch);
-        *used = self.decoded_bytes;
-        records
     }
 
     /// Decodes a batch of any format, using `decode_v2` for v2. Its [`decoding_cost`] counts

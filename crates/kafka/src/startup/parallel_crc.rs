@@ -59,7 +59,13 @@ impl VerifiedBatches {
 
     /// Skips the batches that continue the last returned one, which is at `position`, and that end
     /// at or before `limit`. See [`super::batches::BatchReader::skip_continuation`].
-    pub fn skip_continuation(&mut self, position: u64, limit: u64) -> Option<Range<i64>> {
+    #[inline]
+    pub fn skip_continuation(
+        &mut self,
+        position: u64,
+        limit: u64,
+        mut accept: impl FnMut(u64, u64, &Range<i64>) -> bool,
+    ) -> Option<Range<i64>> {
         let (&first_flag, copied) = self.note_at(position)?;
         let first = BatchHeader::new(copied);
         let start_offset = offsets_of_full_batch(&first)?.end;
@@ -74,7 +80,8 @@ impl VerifiedBatches {
             };
             let end = self.verified.start.saturating_add(u64_of(size));
             let is_alike = *flag == first_flag && header.attributes() == first.attributes();
-            if !is_alike || offsets.start != next_offset || end > limit {
+            let continues = is_alike && offsets.start == next_offset && end <= limit;
+            if !continues || !accept(self.verified.start, u64_of(size), &offsets) {
                 break;
             }
             next_offset = offsets.end;

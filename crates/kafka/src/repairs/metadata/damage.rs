@@ -21,8 +21,6 @@ use super::encoding::{
     BatchStamp, config_record, no_op_record, producer_ids_record, registration_record,
 };
 use super::lost_topics::{FolderEvidence, StoredTopic, has_all_partitions};
-use crate::analysis::intact_batches::for_each_intact_batch;
-use crate::analysis::offset_evidence::intact_batch_at;
 use crate::format::batch::HEADER;
 use crate::format::layout::{self, DirSuffix};
 use crate::ids;
@@ -34,6 +32,8 @@ use crate::release::SegmentReadMode;
 use crate::repairs::filler::{LENGTH, MissingBatchRange, length_field, overwrite_at, update_crc};
 use crate::repairs::segments::{self, SegmentRepairs};
 use crate::startup::batches::BatchReader;
+use crate::survey::intact_batches::for_each_intact_batch;
+use crate::survey::runs::intact_batch_at;
 use std::ops::Range;
 use storescope_bytes::decode::num::{pos_of, u64_of, usize_of};
 use storescope_bytes::store::{ReadError, Store, StorePath};

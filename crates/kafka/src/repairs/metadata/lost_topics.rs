@@ -2,7 +2,6 @@
 //! them again.
 
 use super::encoding::{config_record, partition_record, topic_record};
-use crate::analysis::intact_batches::for_each_intact_batch;
 use crate::analysis::retention::compacted_topics;
 use crate::analysis::tiered::tiered_topics;
 use crate::format::batch::NO_PRODUCER_ID;
@@ -13,6 +12,7 @@ use crate::open::host::has_unused_directory;
 use crate::open::leader_epochs::read_leader_epochs;
 use crate::open::missing_directories::missing_directories_finding;
 use crate::options::REMOTE_STORAGE;
+use crate::survey::intact_batches::for_each_intact_batch;
 use crate::topics::{self, Setting};
 use std::collections::{BTreeMap, BTreeSet};
 use storescope_bytes::store::{ReadError, Store, StorePath};

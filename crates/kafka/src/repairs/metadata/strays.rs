@@ -4,13 +4,13 @@
 //! names, which clients create just by asking for them.
 
 use super::lost_topics::{FolderEvidence, StoredTopic};
-use crate::analysis::intact_batches::for_each_intact_batch;
 use crate::format::checkpoint;
 use crate::format::layout::{self, DirSuffix};
 use crate::history::first_base_offset;
 use crate::open::cluster_image::ClusterImage;
 use crate::open::directories::{CHECKPOINTS, read_offset_checkpoint};
 use crate::open::leader_epochs::read_leader_epochs;
+use crate::survey::intact_batches::for_each_intact_batch;
 use crate::topics;
 use std::collections::{BTreeMap, BTreeSet};
 use std::slice;

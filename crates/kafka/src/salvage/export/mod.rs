@@ -8,9 +8,6 @@ use super::truncation::truncated_segments;
 use crate::analysis::consumer::LoadedBroker;
 use crate::analysis::coordinator_log::TransactionCoordinatorLog;
 use crate::analysis::losses;
-use crate::analysis::offset_evidence::{
-    InputSegment, KnownOffsetRange, OffsetEvidence, scan_known_offsets,
-};
 use crate::analysis::offset_set::OffsetSet;
 use crate::analysis::transactions::{TransactionHistory, TransactionOutcome};
 use crate::contents::records::batch_summary;
@@ -18,9 +15,11 @@ use crate::contents::walk::{batch_compression_codec, decode_batch_records, reque
 use crate::format::compression::Codec;
 use crate::format::layout::{self, DirSuffix, PartitionDirName};
 use crate::format::record::Record;
-use crate::release::SegmentReadMode;
+use crate::release::{ReleaseBehavior, SegmentReadMode};
 use crate::startup::axis::SegmentDiagramLayout;
 use crate::startup::batches::{BatchReader, LocatedBatchHeader};
+use crate::survey::offset_evidence::{KnownOffsetRange, OffsetEvidence, scan_offsets};
+use crate::survey::segments::{InputSegment, input_segments};
 use crate::topics;
 use crate::{advisor, consumer_offsets, repairs};
 use base64::Engine;
@@ -129,34 +128,44 @@ struct ExportedHeader<'r> {
     value: Option<String>,
 }
 
+/// How the broker serves the records of some segments.
+#[derive(Clone, Copy)]
+struct Service {
+    /// The log start offset. Earlier records were deleted on purpose.
+    log_start: i64,
+    /// The lowest committed offset of any group.
+    lowest_committed: Option<i64>,
+    is_served: bool,
+}
+
+impl Service {
+    /// That of segments which an earlier startup has truncated, or whose folder is set aside.
+    const NONE: Self = Self {
+        log_start: 0,
+        lowest_committed: None,
+        is_served: false,
+    };
+
+    /// Completes the line of a record in `file`.
+    fn annotate<'r>(self, record: ExportedRecord<'r>, file: &'r StorePath) -> ExportedRecord<'r> {
+        ExportedRecord {
+            consumed: (self.lowest_committed).map(|committed| record.offset < committed),
+            file: (!self.is_served).then_some(file.as_str()),
+            ..record
+        }
+    }
+}
+
 /// A group of one partition's segments to export, with the offsets to select from them.
 struct SegmentsToExport<'s> {
     name: &'s PartitionDirName,
     segments: &'s [InputSegment],
     /// The offsets to export, or `None` for all.
     offsets: Option<&'s OffsetSet>,
-    /// The log start offset. Earlier records were deleted on purpose.
-    log_start: i64,
-    /// The lowest committed offset of any group.
-    lowest_committed: Option<i64>,
-    /// True if the broker no longer serves these segments, because an earlier startup truncated
-    /// them or marked the partition as stray.
-    is_out_of_service: bool,
+    service: Service,
 }
 
 impl<'s> SegmentsToExport<'s> {
-    /// Selects all records of segments that the broker no longer serves.
-    fn out_of_service(name: &'s PartitionDirName, segments: &'s [InputSegment]) -> Self {
-        Self {
-            name,
-            segments,
-            offsets: None,
-            log_start: 0,
-            lowest_committed: None,
-            is_out_of_service: true,
-        }
-    }
-
     /// Returns true if any offset in `first..=last` is selected.
     fn selects_any(&self, first: i64, last: i64) -> bool {
         self.offsets.is_none_or(|offsets| {
@@ -172,10 +181,7 @@ impl<'s> SegmentsToExport<'s> {
         path: &StorePath,
         read_mode: SegmentReadMode,
     ) -> Result<BatchReader<'s>, ReadError> {
-        let segment = self.segments.iter().find(|segment| segment.path == *path);
-        let InputSegment { path, file, .. } = segment.ok_or_else(|| {
-            ReadError::of_file(path.as_str(), "not a segment of the exported partition")
-        })?;
+        let InputSegment { path, file, .. } = InputSegment::at_path(self.segments, path)?;
         Ok(BatchReader::new(&**file, path, 0, file.size()).with_read_mode(read_mode))
     }
 }
@@ -211,10 +217,46 @@ impl BatchToExport<'_> {
 
 /// The offsets that select and annotate the exported records, by partition.
 struct PartitionOffsets<'p> {
-    /// The lost offsets, or `None` if the export is not limited to them.
-    lost: Option<BTreeMap<StorePath, OffsetSet>>,
     log_starts: BTreeMap<&'p StorePath, i64>,
     committed: losses::CommittedOffsetRanges,
+}
+
+impl<'p> PartitionOffsets<'p> {
+    fn read(
+        store: &Store,
+        recovery: &'p RecoveryResult,
+        policy: &ReleaseBehavior,
+    ) -> Result<Self, ReadError> {
+        let loaded = recovery.memory.downcast_ref::<LoadedBroker>();
+        let logs = loaded.iter().flat_map(|loaded| &loaded.partitions);
+        Ok(Self {
+            log_starts: logs.map(|log| (&log.dir, log.start)).collect(),
+            committed: consumer_offsets::committed_offset_ranges(store, policy.coordinator)?,
+        })
+    }
+
+    /// Returns how the current segments in `dir` are served, or `None` if they are a copy or belong
+    /// to a deleted topic.
+    fn service(&self, name: &PartitionDirName, dir: &StorePath) -> Option<Service> {
+        match name.mark {
+            DirSuffix::None => Some(Service {
+                log_start: self.log_starts.get(dir).copied().unwrap_or(0),
+                lowest_committed: self.committed.get(dir.as_str()).map(|range| *range.start()),
+                is_served: true,
+            }),
+            DirSuffix::Stray => Some(Service::NONE),
+            DirSuffix::Delete | DirSuffix::Future => None,
+        }
+    }
+}
+
+/// Returns how the release of `recovery` reads the files.
+fn policy_of(recovery: &RecoveryResult, options: &RecoveryOptions) -> ReleaseBehavior {
+    let loaded = recovery.memory.downcast_ref::<LoadedBroker>();
+    loaded.map_or_else(
+        || requested_release(options).recovery_behavior(),
+        |loaded| loaded.policy,
+    )
 }
 
 struct Exporter<'e> {
@@ -240,11 +282,7 @@ pub(super) fn export(
     emit_line: &mut dyn FnMut(&str),
     progress: &mut dyn FnMut(Progress),
 ) -> Result<ExportSummary, ReadError> {
-    let loaded = recovery.memory.downcast_ref::<LoadedBroker>();
-    let policy = loaded.map_or_else(
-        || requested_release(options).recovery_behavior(),
-        |loaded| loaded.policy,
-    );
+    let policy = policy_of(recovery, options);
     let mut summary = ExportSummary::default();
     let lost = if selection.only_lost {
         Some(select_lost_offsets(
@@ -257,17 +295,11 @@ pub(super) fn export(
     } else {
         None
     };
-    let committed = consumer_offsets::committed_offset_ranges(store, options, policy.coordinator)?;
+    let mut offsets = PartitionOffsets::read(store, recovery, &policy)?;
     // Lost records are exported even if startup moves the log start offset past them.
-    let log_starts = match loaded {
-        Some(loaded) if !selection.only_lost => log_start_offsets(loaded),
-        _ => BTreeMap::new(),
-    };
-    let offsets = PartitionOffsets {
-        lost,
-        log_starts,
-        committed,
-    };
+    if selection.only_lost {
+        offsets.log_starts.clear();
+    }
     let has_filter = selection.filter != Filter::default();
     let mut exporter = Exporter {
         store,
@@ -285,17 +317,11 @@ pub(super) fn export(
         summary,
     };
     for (name, dir) in user_partitions(store) {
-        exporter.export_partition(&name, dir, &offsets)?;
+        if let Some(service) = offsets.service(&name, dir) {
+            exporter.export_partition(&name, dir, service, lost.as_ref())?;
+        }
     }
     Ok(exporter.summary)
-}
-
-fn log_start_offsets(loaded: &LoadedBroker) -> BTreeMap<&StorePath, i64> {
-    loaded
-        .partitions
-        .iter()
-        .map(|log| (&log.dir, log.start))
-        .collect()
 }
 
 /// Returns the offsets of the lost user records that are still readable, by partition. Destroyed
@@ -332,15 +358,13 @@ fn add_loss_to_export_selection(
     }
 }
 
-/// Returns the served and the stray partitions of user topics, ordered by topic and number.
+/// Returns the partitions of user topics, ordered by topic and number.
 fn user_partitions(store: &Store) -> Vec<(PartitionDirName, &StorePath)> {
     let dirs = store.dirs().filter(|dir| !dir.as_str().contains('/'));
     let mut partitions: Vec<_> = dirs
         .filter_map(|dir| Some((layout::parse_dir_name(dir.as_str(), &DirSuffix::ALL)?, dir)))
         .collect();
-    partitions.retain(|(name, _)| {
-        is_user_topic(&name.topic) && matches!(name.mark, DirSuffix::None | DirSuffix::Stray)
-    });
+    partitions.retain(|(name, _)| is_user_topic(&name.topic));
     partitions.sort_by_cached_key(|(name, _)| {
         (
             name.topic.clone(),
@@ -353,33 +377,32 @@ fn user_partitions(store: &Store) -> Vec<(PartitionDirName, &StorePath)> {
 
 impl Exporter<'_> {
     /// Exports the segments that an earlier truncation left in a partition, and then its current
-    /// ones. Segments that the broker no longer serves are exported regardless of `offsets`.
+    /// ones. Segments that the broker no longer serves are exported regardless of the `lost`
+    /// offsets.
     fn export_partition(
         &mut self,
         name: &PartitionDirName,
         dir: &StorePath,
-        offsets: &PartitionOffsets<'_>,
+        service: Service,
+        lost: Option<&BTreeMap<StorePath, OffsetSet>>,
     ) -> Result<(), ReadError> {
-        let segments = losses::input_segments(self.store, self.read_mode, dir)?;
-        let truncated = truncated_segments(self.store, dir)?;
-        self.export_segments(&SegmentsToExport::out_of_service(name, &truncated))?;
-        if name.mark == DirSuffix::Stray {
-            return self.export_segments(&SegmentsToExport::out_of_service(name, &segments));
-        }
-        let lost_offsets = match &offsets.lost {
+        self.export_segments(&SegmentsToExport {
+            name,
+            segments: &truncated_segments(self.store, dir)?,
+            offsets: None,
+            service: Service::NONE,
+        })?;
+        let offsets = match lost.filter(|_| service.is_served) {
             // Only lost records are wanted, and this partition has none.
             Some(lost) if !lost.contains_key(dir) => return Ok(()),
             Some(lost) => lost.get(dir),
             None => None,
         };
-        let committed_range = offsets.committed.get(dir.as_str());
         self.export_segments(&SegmentsToExport {
             name,
-            segments: &segments,
-            offsets: lost_offsets,
-            log_start: offsets.log_starts.get(dir).copied().unwrap_or(0),
-            lowest_committed: committed_range.map(|range| *range.start()),
-            is_out_of_service: false,
+            segments: &input_segments(self.store, self.read_mode, dir)?,
+            offsets,
+            service,
         })
     }
 
@@ -387,7 +410,7 @@ impl Exporter<'_> {
     /// are selected, it also counts the damaged ranges that it skips.
     fn export_segments(&mut self, source: &SegmentsToExport<'_>) -> Result<(), ReadError> {
         let read_mode = self.read_mode;
-        let runs = scan_known_offsets(source.segments, read_mode, &mut drop)?;
+        let runs = scan_offsets(source.segments, read_mode, &mut drop)?.runs;
         let history = TransactionHistory::read(
             self.store,
             source.name,
@@ -428,7 +451,7 @@ impl Exporter<'_> {
             else {
                 // The offsets of a missing file have no damaged bytes to skip.
                 let is_damage = !matches!(range.evidence, OffsetEvidence::Gap(None));
-                if is_damage && range.last >= source.log_start {
+                if is_damage && range.last >= source.service.log_start {
                     skipped.add_damaged_offsets();
                 }
                 continue;
@@ -472,7 +495,7 @@ impl Exporter<'_> {
         exported: &OffsetSet,
     ) -> Result<(), ReadError> {
         let header = batch.header;
-        let is_pending = |offset| offset >= source.log_start && !exported.contains(offset);
+        let is_pending = |offset| offset >= source.service.log_start && !exported.contains(offset);
         let decoded = decode_batch_records(reader, header)?;
         if decoded.fault.is_some() && is_pending(batch.range.last) {
             // A decode error affects at least one record, whatever the header says.
@@ -548,12 +571,8 @@ impl Exporter<'_> {
         let name = source.name;
         let exported = ExportedRecord {
             transaction: batch.undecided_state,
-            consumed: source
-                .lowest_committed
-                .map(|committed| record.offset < committed),
-            file: source.is_out_of_service.then_some(path.as_str()),
             ..ExportedRecord::new(&name.topic, name.partition, batch.header, record)
         };
-        exported.write(&mut self.summary, self.emit_line);
+        (source.service.annotate(exported, path)).write(&mut self.summary, self.emit_line);
     }
 }

@@ -1,18 +1,16 @@
 //! Saves a list of records with exactly its rows. They come from the search that fills the table.
 
-use super::{ExportedRecord, is_user_topic, log_start_offsets, transaction_member};
-use crate::analysis::consumer::LoadedBroker;
+use super::{
+    ExportedRecord, PartitionOffsets, Service, is_user_topic, policy_of, transaction_member,
+};
 use crate::analysis::coordinator_log::TransactionCoordinatorLog;
-use crate::analysis::losses::{self, CommittedOffsetRanges};
-use crate::analysis::offset_evidence::scan_known_offsets;
 use crate::analysis::transactions::{TransactionHistory, TransactionOutcome};
-use crate::consumer_offsets;
 use crate::contents::records::{RowSource, search_with_records};
-use crate::contents::walk::requested_release;
 use crate::format::layout::{self, DirSuffix, PartitionDirName};
 use crate::release::SegmentReadMode;
 use crate::startup::batches::LocatedBatchHeader;
-use std::collections::BTreeMap;
+use crate::survey::offset_evidence::scan_offsets;
+use crate::survey::segments::input_segments;
 use storescope_bytes::store::{ReadError, Store, StorePath};
 use storescope_model::Progress;
 use storescope_model::broker::salvage::ExportSummary;
@@ -30,14 +28,12 @@ pub(in crate::salvage) fn export(
     progress: &mut dyn FnMut(Progress),
 ) -> Result<ExportSummary, ReadError> {
     let (store, options) = (contents.store, contents.asked);
-    let policy = requested_release(options).recovery_behavior();
-    let loaded = recovery.memory.downcast_ref::<LoadedBroker>();
+    let policy = policy_of(recovery, options);
     let mut writer = RowWriter {
         store,
         read_mode: policy.read_mode,
         coordinator: TransactionCoordinatorLog::new(store),
-        committed: consumer_offsets::committed_offset_ranges(store, options, policy.coordinator)?,
-        log_starts: loaded.map(log_start_offsets).unwrap_or_default(),
+        offsets: PartitionOffsets::read(store, recovery, &policy)?,
         transactions: None,
         summary: ExportSummary::default(),
     };
@@ -64,8 +60,7 @@ struct RowWriter<'w> {
     store: &'w Store,
     read_mode: SegmentReadMode,
     coordinator: TransactionCoordinatorLog<'w>,
-    committed: CommittedOffsetRanges,
-    log_starts: BTreeMap<&'w StorePath, i64>,
+    offsets: PartitionOffsets<'w>,
     /// The transactions of the last partition that needed them.
     transactions: Option<(StorePath, TransactionHistory)>,
     summary: ExportSummary,
@@ -91,11 +86,10 @@ impl RowWriter<'_> {
             }
             _ => None,
         };
-        let mark = name.map(|name| name.mark);
+        let service = name.and_then(|name| self.offsets.service(&name, &dir));
         // Startup can move the log start offset past the records that it truncates.
-        let is_deleted = row.fate != RowFate::Cut
-            && (self.log_starts.get(&dir)).is_some_and(|start| record.offset < *start);
-        let is_set_aside = !matches!(mark, Some(DirSuffix::None | DirSuffix::Stray));
+        let is_unserved =
+            service.is_none_or(|it| record.offset < it.log_start && row.fate != RowFate::Cut);
         let reasons = [
             (!row.wrong.is_empty(), SkipReason::Damaged),
             (shown.batch.control, SkipReason::Marker),
@@ -104,17 +98,17 @@ impl RowWriter<'_> {
                 outcome == Some(TransactionOutcome::Aborted),
                 SkipReason::Aborted,
             ),
-            (is_deleted || is_set_aside, SkipReason::Unserved),
+            (is_unserved, SkipReason::Unserved),
         ];
-        let committed = self.committed.get(dir.as_str());
         let exported = ExportedRecord {
             transaction: transaction_member(outcome),
-            consumed: committed.map(|range| record.offset < *range.start()),
-            file: (mark != Some(DirSuffix::None)).then_some(row.place.file.as_str()),
             skip: (reasons.into_iter()).find_map(|(applies, reason)| applies.then_some(reason)),
             ..ExportedRecord::new(&shown.topic, shown.partition.unwrap_or(-1), batch, record)
         };
-        exported.write(&mut self.summary, emit_line);
+        let service = service.unwrap_or(Service::NONE);
+        service
+            .annotate(exported, &row.place.file)
+            .write(&mut self.summary, emit_line);
         Ok(())
     }
 
@@ -127,8 +121,8 @@ impl RowWriter<'_> {
     ) -> Result<Option<TransactionOutcome>, ReadError> {
         if (self.transactions.as_ref()).is_none_or(|(known, _)| known != dir) {
             let (store, mode) = (self.store, self.read_mode);
-            let segments = losses::input_segments(store, mode, dir)?;
-            let runs = scan_known_offsets(&segments, mode, &mut drop)?;
+            let segments = input_segments(store, mode, dir)?;
+            let runs = scan_offsets(&segments, mode, &mut drop)?.runs;
             let history =
                 TransactionHistory::read(store, name, &segments, &runs, mode, &self.coordinator)?;
             self.transactions = Some((dir.clone(), history));

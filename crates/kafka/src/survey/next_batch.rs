@@ -87,7 +87,7 @@ impl<'f> IntactBatchFinder<'f> {
     /// Skips intact batches that continue `batch`, the one that was found last. Returns their
     /// offsets, each of which has a record, and the position after them.
     pub fn skip_continuation(&mut self, batch: &LocatedBatchHeader) -> Option<(Range<i64>, u64)> {
-        let offsets = self.headers.skip_continuation(batch)?;
+        let offsets = self.headers.skip_continuation(batch, |_, _, _| true)?;
         Some((offsets, self.headers.position()))
     }
 

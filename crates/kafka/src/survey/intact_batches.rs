@@ -1,11 +1,12 @@
 //! Reads the intact batches of a partition or a topic, also those after damage.
 
-use super::offset_evidence::{IntactBatch, intact_batch_at};
-use crate::contents::next_batch::IntactBatchFinder;
-use crate::contents::walk::decode_batch_records;
+use super::runs::{BatchRun, IntactBatch, intact_batch_at};
+use super::segments::InputSegment;
 use crate::format::layout;
 use crate::format::record::Record;
+use crate::release::SegmentReadMode;
 use crate::startup::batches::BatchReader;
+use crate::startup::none_if_thrown;
 use storescope_bytes::store::{ReadError, Store, StorePath};
 
 /// Receives a batch, and the reader that can decode it.
@@ -19,14 +20,16 @@ pub(crate) fn for_each_intact_batch(
 ) -> Result<(), ReadError> {
     let folder = store.only_folder(dir);
     for (path, file) in (folder.files()).filter(|(path, _)| path.name().ends_with(layout::LOG)) {
-        let mut batches = BatchReader::new(&**file, path, 0, file.size());
-        let mut finder = IntactBatchFinder::new(&**file, path);
-        let mut position = 0;
-        while position < file.size() {
-            position = match intact_batch_at(&mut batches, path, position)? {
-                Some(intact) => visit(&mut batches, &intact).map(|()| intact.batch.end())?,
-                None => finder.next_intact_position(position)?,
-            };
+        let segment = InputSegment::new(store, path, file);
+        let survey = segment.survey(SegmentReadMode::Batches)?;
+        let mut batches = segment.batches(0..file.size(), SegmentReadMode::Batches);
+        for mut bytes in survey.runs().map(BatchRun::bytes) {
+            while !bytes.is_empty()
+                && let Some(intact) = intact_batch_at(&mut batches, path, bytes.start)?
+            {
+                visit(&mut batches, &intact)?;
+                bytes.start = intact.batch.end();
+            }
         }
     }
     Ok(())
@@ -44,8 +47,11 @@ pub(crate) fn for_each_intact_record(
     };
     for dir in store.dirs().filter(is_of_topic) {
         for_each_intact_batch(store, dir, &mut |batches, intact| {
-            let records = decode_batch_records(batches, &intact.batch)?.records;
-            records.into_iter().for_each(|record| visit(dir, record));
+            let decoded = none_if_thrown(batches.records(&intact.batch))?.unwrap_or_default();
+            decoded
+                .records
+                .into_iter()
+                .for_each(|record| visit(dir, record));
             Ok(())
         })?;
     }

@@ -9,6 +9,7 @@ use crate::startup::batches::{BatchReader, LocatedBatchHeader};
 use crate::startup::none_if_thrown;
 use storescope_bytes::decode::num::{u64_of, usize_of};
 use storescope_bytes::store::{ReadAt, ReadError, StorePath, read_range};
+use storescope_model::Location;
 
 /// The size of a v0 message without key and value. A v1 message also has a timestamp.
 const V0_OVERHEAD: u64 = 26;
@@ -49,18 +50,47 @@ pub(crate) fn original_of_padded(
     Ok(OriginalBatch::read(&prefix))
 }
 
-/// Returns true if an intact batch is a filler in a form that earlier releases wrote.
-/// `expected_offset` is the offset after the previous batch.
+/// The largest batches of one segment.
+#[derive(Clone, Default)]
+pub(crate) struct BatchSizes {
+    /// The size of the largest batch as the broker wrote it.
+    pub largest_accepted: u64,
+    pub largest_padded: Option<Location>,
+}
+
+impl BatchSizes {
+    /// Takes an intact batch into account. Only one that is larger than all before it is read.
+    pub(super) fn observe(
+        &mut self,
+        file: &dyn ReadAt,
+        path: &StorePath,
+        batch: &LocatedBatchHeader,
+    ) -> Result<(), ReadError> {
+        if batch.size <= self.largest_accepted {
+            return Ok(());
+        }
+        let original = original_of_padded(file, path, batch)?;
+        let accepted = original.map_or(batch.size, |original| original.size.into());
+        self.largest_accepted = self.largest_accepted.max(accepted);
+        let known = self.largest_padded.as_ref();
+        if original.is_some() && known.is_none_or(|known| known.length < batch.size) {
+            self.largest_padded = Some(Location::before(path, batch.position, batch.size));
+        }
+        Ok(())
+    }
+}
+
+/// Returns true if an intact batch is a filler in a form that earlier releases wrote. Only its
+/// neighbour shows the second form, for which there is [`LocatedBatchHeader::is_filler_before`].
 ///
 /// | form | effect |
 /// |---|---|
 /// | no records, but bytes after the header | librdkafka hangs; kafka-python, aiokafka and sarama fail |
 /// | the previous offset once more | followers stop; librdkafka and kafka-python deliver a v0 message |
 /// | a marker whose length has a redundant byte | sarama fails |
-pub(crate) fn is_outdated_filler(
+pub(crate) fn has_outdated_form(
     batches: &mut BatchReader<'_>,
     batch: &LocatedBatchHeader,
-    expected_offset: i64,
 ) -> Result<bool, ReadError> {
     if batch.is_control() && batch.is_transactional() && batch.size > MARKER_BYTES {
         let bytes = none_if_thrown(batches.bytes(batch))?.unwrap_or_default();
@@ -68,11 +98,10 @@ pub(crate) fn is_outdated_filler(
             return Ok(true);
         }
     }
-    let has_stray_bytes = batch.is_v2()
+    Ok(batch.is_v2()
         && batch.header.count() == Ok(0)
         && batch.size > HEADER_U64
-        && codec_of(batch) == Some(Codec::None);
-    Ok(has_stray_bytes || batch.is_filler_before(expected_offset))
+        && codec_of(batch) == Some(Codec::None))
 }
 
 /// Returns true if `bytes` begin with a varint that is longer than its value needs.

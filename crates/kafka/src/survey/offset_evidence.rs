@@ -8,40 +8,16 @@
 //! adjacent intact batches. A gap between transactions may have held only a marker, which consumers
 //! never receive, but that case cannot be distinguished from a loss.
 
-use super::repair_traces::{is_outdated_filler, original_of_padded};
-use crate::contents::next_batch::IntactBatchFinder;
+use super::repair_traces::original_of_padded;
+use super::runs::{BatchRun, Damage, IntactBatch, Piece, intact_batch_at};
+use super::segments::InputSegment;
 use crate::format::batch::MARKER_BYTES;
 use crate::format::{legacy, record};
 use crate::release::SegmentReadMode;
 use crate::startup::batches::{BatchReader, LocatedBatchHeader, max_records_in};
-use crate::startup::parallel_crc::BatchScanner;
-use crate::startup::{BrokerException, none_if_thrown};
-use std::ops::Range;
-use std::rc::Rc;
 use storescope_bytes::decode::num::u64_of;
-use storescope_bytes::store::find::end_of_data;
-use storescope_bytes::store::{ReadAt, ReadError, StorePath};
+use storescope_bytes::store::{ReadError, StorePath};
 use storescope_model::Location;
-
-/// A segment file of the unmodified input.
-pub(crate) struct InputSegment {
-    pub base: i64,
-    pub path: StorePath,
-    pub file: Rc<dyn ReadAt>,
-}
-
-impl InputSegment {
-    /// Returns the segment at `path`, in which a scan of `segments` has found a batch.
-    pub(crate) fn at_path<'s>(
-        segments: &'s [Self],
-        path: &StorePath,
-    ) -> Result<&'s Self, ReadError> {
-        let segment = segments.iter().find(|segment| segment.path == *path);
-        segment.ok_or_else(|| {
-            ReadError::of_file(path.as_str(), "the file is not one of the scanned segments")
-        })
-    }
-}
 
 /// A range of offsets that is known to have existed, with the evidence for it.
 #[derive(Clone, Debug)]
@@ -65,27 +41,22 @@ pub(crate) enum OffsetEvidence {
     Gap(Option<Location>),
 }
 
-/// An offset range plus the intact batches that follow it in the same file with consecutive
-/// offsets. The following batches are not stored but read again on demand, because a log has
-/// millions of them.
+/// An offset range plus the intact batches that follow it in the same file with ascending offsets.
+/// Those are read again on demand, because a log has millions of them.
 pub(crate) struct ConsecutiveBatches {
     pub first_range: KnownOffsetRange,
-    /// The last offset of the last batch in this sequence of consecutive batches.
+    /// The last offset of the last batch.
     pub last: i64,
-    /// The byte range of the batches after the first one.
-    following_bytes: Range<u64>,
+    /// The last batch, if there are several.
+    pub last_batch: Option<IntactBatch>,
     pub has_transactions: bool,
 }
 
 impl From<KnownOffsetRange> for ConsecutiveBatches {
     fn from(first: KnownOffsetRange) -> Self {
-        let end = match &first.evidence {
-            OffsetEvidence::Batch(_, batch) => batch.end(),
-            _ => 0,
-        };
         Self {
             last: first.last,
-            following_bytes: end..end,
+            last_batch: None,
             has_transactions: matches!(&first.evidence, OffsetEvidence::Batch(_, batch) | OffsetEvidence::Neighbours(_, batch) if batch.is_transactional()),
             first_range: first,
         }
@@ -93,37 +64,22 @@ impl From<KnownOffsetRange> for ConsecutiveBatches {
 }
 
 impl ConsecutiveBatches {
-    fn is_continued_by(&self, file: &StorePath, intact: &IntactBatch) -> bool {
-        matches!(&self.first_range.evidence, OffsetEvidence::Batch(path, _) if path == file)
-            && self.following_bytes.end == intact.batch.position
-            && self.last.checked_add(1) == Some(intact.base)
-            && self.first_range.first <= self.last
-            && intact.base <= intact.last
-    }
-
-    /// Yields the offset range of each batch in this sequence. All batches but the first are read
-    /// from the file again.
+    /// Yields the offset range of each batch in this sequence.
     pub fn ranges<'s>(
         &self,
         segments: &'s [InputSegment],
         read_mode: SegmentReadMode,
     ) -> impl Iterator<Item = Result<KnownOffsetRange, ReadError>> + use<'s> {
-        let Range { start, end } = self.following_bytes;
-        let segment = match &self.first_range.evidence {
-            OffsetEvidence::Batch(path, _) if start < end => {
-                segments.iter().find(|one| one.path == *path)
+        let following = match (&self.first_range.evidence, &self.last_batch) {
+            (OffsetEvidence::Batch(path, first), Some(last)) => {
+                let segment = segments.iter().find(|segment| segment.path == *path);
+                segment.map(|segment| (segment, first.end()..last.batch.end()))
             }
             _ => None,
         };
-        let others = segment.map(|InputSegment { path, file, .. }| {
-            let mut batches = BatchReader::new(&**file, path, start, end)
-                .with_read_mode(read_mode)
-                .with_parallel_crc_verification(&**file, start..end);
-            std::iter::from_fn(move || {
-                let at = batches.position();
-                let intact = intact_batch_at(&mut batches, path, at).transpose()?;
-                Some(intact.map(|intact| intact.into_offset_range(path)))
-            })
+        let others = following.map(|(segment, bytes)| {
+            let batches = segment.intact_batches(bytes, read_mode);
+            batches.map(|intact| Ok(intact?.into_offset_range(&segment.path)))
         });
         std::iter::once(Ok(self.first_range.clone())).chain(others.into_iter().flatten())
     }
@@ -131,7 +87,7 @@ impl ConsecutiveBatches {
 
 /// The most offsets that a missing file is assumed to have held. A larger gap means that an offset
 /// or a file name is wrong.
-pub(super) const MAX_MISSING_OFFSETS: u64 = 1 << 24;
+pub(crate) const MAX_MISSING_OFFSETS: u64 = 1 << 24;
 
 /// Destroyed bytes of a compacted log. They held an unknown number of records, with offsets in
 /// `first..=last`.
@@ -179,32 +135,11 @@ struct OffsetScanner {
     next_segment_base: Option<i64>,
 }
 
-/// Scans the segments of a partition and returns the known offsets in log order. `read` is called
-/// with the size of each scanned segment.
-pub(crate) fn scan_known_offsets(
-    segments: &[InputSegment],
-    read_mode: SegmentReadMode,
-    read: &mut dyn FnMut(u64),
-) -> Result<Vec<ConsecutiveBatches>, ReadError> {
-    Ok(scan_offsets(segments, read_mode, read)?.runs)
-}
-
-/// Like [`scan_known_offsets`], and also returns the destroyed ranges whose records cannot be
-/// counted.
+/// Returns what the surveys of a partition's segments show. `read` is called with the number of
+/// bytes that were surveyed.
 pub(crate) fn scan_offsets(
     segments: &[InputSegment],
     read_mode: SegmentReadMode,
-    read: &mut dyn FnMut(u64),
-) -> Result<ScannedOffsets, ReadError> {
-    scan_offsets_with(segments, read_mode, |_| Ok(BatchScanner::default()), read)
-}
-
-/// Like [`scan_offsets`], with a chosen scanner for each segment. A later scan with the same one
-/// need not read the segment again.
-pub(crate) fn scan_offsets_with(
-    segments: &[InputSegment],
-    read_mode: SegmentReadMode,
-    scanner_for: impl Fn(&InputSegment) -> Result<BatchScanner, ReadError>,
     read: &mut dyn FnMut(u64),
 ) -> Result<ScannedOffsets, ReadError> {
     let Some(first_segment) = segments.first() else {
@@ -217,9 +152,8 @@ pub(crate) fn scan_offsets_with(
     for (number, segment) in segments.iter().enumerate() {
         let next_segment = segments.get(number.saturating_add(1));
         scanner.next_segment_base = next_segment.map(|segment| segment.base);
-        let readers = SegmentReaders::new(segment, read_mode, scanner_for(segment)?);
-        scanner.scan_segment(readers)?;
-        read(segment.file.size());
+        let survey = segment.survey_with_progress(read_mode, read)?;
+        scanner.add_segment(segment, &survey.pieces, read_mode)?;
     }
     let mut runs = scanner.runs;
     let mut uncounted = Vec::new();
@@ -234,14 +168,6 @@ pub(crate) fn scan_offsets_with(
     })
 }
 
-/// A batch with a valid checksum, and the offsets that it states.
-#[derive(Clone)]
-pub(crate) struct IntactBatch {
-    pub batch: LocatedBatchHeader,
-    pub base: i64,
-    pub last: i64,
-}
-
 impl IntactBatch {
     pub fn into_offset_range(self, path: &StorePath) -> KnownOffsetRange {
         KnownOffsetRange {
@@ -252,143 +178,100 @@ impl IntactBatch {
     }
 }
 
-/// Reads the batch at `position`. Returns `None` unless there is one with a valid checksum.
-pub(crate) fn intact_batch_at(
-    batches: &mut BatchReader<'_>,
-    path: &StorePath,
-    position: u64,
-) -> Result<Option<IntactBatch>, ReadError> {
-    batches.skip_to(position);
-    match next_intact_batch(batches, path) {
-        Ok(intact) => Ok(intact),
-        Err(BrokerException::Read(error)) => Err(error),
-        Err(_) => Ok(None),
-    }
-}
-
-/// Reads and validates the next batch. Damage gives either `None` or the broker's exception.
-fn next_intact_batch(
-    batches: &mut BatchReader<'_>,
-    path: &StorePath,
-) -> Result<Option<IntactBatch>, BrokerException> {
-    let Some(batch) = batches.next()?.filter(LocatedBatchHeader::has_known_magic) else {
-        return Ok(None);
-    };
-    batches.ensure_valid(&batch)?;
-    if batch.is_v2() {
-        let base = batch.offset;
-        let last = batch.last_offset(path)?;
-        return Ok(Some(IntactBatch { batch, base, last }));
-    }
-    let messages = batches.messages(&batch)?;
-    let is_intact = messages.iter().all(|(_, crc_valid)| *crc_valid);
-    Ok(match (messages.first(), messages.last()) {
-        (Some(&(base, _)), Some(&(last, _))) if is_intact => {
-            Some(IntactBatch { batch, base, last })
-        }
-        _ => None,
-    })
-}
-
-/// The readers with which one segment is scanned.
-struct SegmentReaders<'s> {
-    segment: &'s InputSegment,
-    batches: BatchReader<'s>,
-    /// Reads later batches without moving `batches`.
-    lookahead: BatchReader<'s>,
-    finder: IntactBatchFinder<'s>,
-}
-
-impl<'s> SegmentReaders<'s> {
-    fn new(segment: &'s InputSegment, read_mode: SegmentReadMode, scanner: BatchScanner) -> Self {
-        let InputSegment { path, file, .. } = segment;
-        let open = || BatchReader::new(&**file, path, 0, file.size()).with_read_mode(read_mode);
-        Self {
-            segment,
-            batches: open().with_parallel_scan(&**file, 0..file.size(), scanner),
-            lookahead: open(),
-            finder: IntactBatchFinder::new(&**file, path),
-        }
-    }
-
-    /// Returns the header at `position`, whether or not its batch is intact.
-    fn header_at(&mut self, position: u64) -> Result<Option<LocatedBatchHeader>, ReadError> {
-        self.batches.skip_to(position);
-        Ok(none_if_thrown(self.batches.peek(self.segment.file.size()))?.flatten())
-    }
-
-    /// Returns the base offset of the intact batch at `position`, if there is one.
-    fn base_offset_at(&mut self, position: u64) -> Result<Option<i64>, ReadError> {
-        let intact = intact_batch_at(&mut self.lookahead, &self.segment.path, position)?;
-        Ok(intact.map(|intact| intact.base))
-    }
-
-    /// Returns true if the length in `header` leads to the end of the file or to an intact batch.
-    fn is_length_trusted(&mut self, header: &LocatedBatchHeader) -> Result<bool, ReadError> {
-        let end = header.end();
-        let size = self.segment.file.size();
-        Ok(end == size || (end < size && self.base_offset_at(end)?.is_some()))
-    }
-
-    /// Returns the position of the next intact batch with plausible offsets. The offsets are
-    /// checked because a compressed legacy message can hold incompressible inner messages verbatim,
-    /// and those look like batches but can have any offset.
-    fn next_plausible_batch(&mut self, mut position: u64, expected: i64) -> Result<u64, ReadError> {
-        const MAX_OFFSET_DISTANCE: u64 = 1 << 20;
-        loop {
-            position = self.finder.next_intact_position(position)?;
-            match self.base_offset_at(position)? {
-                Some(base) if base.abs_diff(expected) > MAX_OFFSET_DISTANCE => {}
-                _ => return Ok(position),
-            }
-        }
-    }
-}
-
 impl OffsetScanner {
-    /// Records the offsets that one segment shows to have existed.
-    fn scan_segment(&mut self, mut readers: SegmentReaders<'_>) -> Result<(), ReadError> {
-        let InputSegment { base, path, file } = readers.segment;
-        let data_end = end_of_data(&**file, 0).map_err(|error| error.in_file(path.as_str()))?;
-        self.begin_segment(*base);
-        let mut position = 0;
-        while position < data_end {
-            let Some(intact) = intact_batch_at(&mut readers.batches, path, position)? else {
-                position = self.skip_damage(&mut readers, position)?;
-                continue;
-            };
-            position = intact.batch.end();
-            if is_outdated_filler(&mut readers.batches, &intact.batch, self.expected_offset)? {
-                self.outdated_fillers.push(OutdatedFiller {
-                    path: path.clone(),
-                    intact: intact.clone(),
-                    repeats_offset: intact.batch.is_filler_before(self.expected_offset),
-                });
+    /// Records the offsets that the `pieces` of one segment show to have existed.
+    fn add_segment(
+        &mut self,
+        segment: &InputSegment,
+        mut pieces: &[Piece],
+        read_mode: SegmentReadMode,
+    ) -> Result<(), ReadError> {
+        self.begin_segment(segment.base);
+        let mut end = 0;
+        while let Some(piece) = pieces.split_off_first() {
+            end = piece.bytes().end;
+            if matches!(piece, Piece::Damage(damage) if !damage.is_length_trusted) {
+                end = self.skip_inner_messages(&mut pieces).unwrap_or(end);
             }
-            if intact.base == self.expected_offset {
-                let continuation = readers.batches.skip_continuation(&intact.batch);
-                self.add_intact_batch(path, intact);
-                if let Some(offsets) = continuation {
-                    position = readers.batches.position();
-                    self.extend_last_run(offsets.end, position);
-                }
-            } else if intact.batch.is_filler_before(self.expected_offset) {
-                // This filler from a repair has no offset of its own, so it is not recorded.
-                self.is_beside_repair = true;
-            } else {
-                self.is_beside_repair |= intact.batch.is_written_by_repair()
-                    || original_of_padded(&**file, path, &intact.batch)?.is_some();
-                let following_base = readers.base_offset_at(position)?.or(self.next_segment_base);
-                self.add_batch_with_unexpected_offset(path, intact, following_base);
+            let following = pieces.first().and_then(Piece::run);
+            let following_base = following
+                .map(|run| run.first.base)
+                .or(self.next_segment_base);
+            match piece {
+                Piece::Run(run) => self.add_run(segment, run.clone(), following_base, read_mode)?,
+                Piece::Damage(damage) => self.add_damage(segment, damage, end, following_base),
             }
         }
         // The broker trims a segment when it starts the next one, so zeros at the end of an older
         // segment have replaced batches.
-        if position < file.size() {
-            let zeros = Location::before(path, position, file.size().saturating_sub(position));
+        if let Some(zeros @ 1..) = segment.file.size().checked_sub(end) {
+            let zeros = Location::before(&segment.path, end, zeros);
             self.unexplained_bytes.get_or_insert(zeros);
         }
         Ok(())
+    }
+
+    /// Skips the `pieces` before the next run with plausible offsets, and returns where they end. A
+    /// damaged compressed legacy message can hold incompressible inner messages verbatim, and those
+    /// look like batches but can have any offset.
+    fn skip_inner_messages(&self, pieces: &mut &[Piece]) -> Option<u64> {
+        const MAX_OFFSET_DISTANCE: u64 = 1 << 20;
+        let is_far =
+            |run: &BatchRun| run.first.base.abs_diff(self.expected_offset) > MAX_OFFSET_DISTANCE;
+        pieces.first()?.run().filter(|run| is_far(run))?;
+        let skipped = pieces
+            .iter()
+            .take_while(|piece| piece.run().is_none_or(is_far));
+        let skipped = pieces.split_off(..skipped.count())?;
+        Some(skipped.last()?.bytes().end)
+    }
+
+    /// Records a run, batch by batch until one has the offsets that are expected.
+    /// `following_base` is the base offset of the run directly after it, or else of the next
+    /// segment.
+    fn add_run(
+        &mut self,
+        segment: &InputSegment,
+        mut run: BatchRun,
+        following_base: Option<i64>,
+        read_mode: SegmentReadMode,
+    ) -> Result<(), ReadError> {
+        let InputSegment { path, file, .. } = segment;
+        let mut batches =
+            BatchReader::for_headers(&**file, path, 0, run.bytes().end).with_read_mode(read_mode);
+        loop {
+            let first = &run.first;
+            let repeats_offset = first.batch.is_filler_before(self.expected_offset);
+            if repeats_offset || run.has_outdated_form {
+                self.outdated_fillers.push(OutdatedFiller {
+                    path: path.clone(),
+                    intact: first.clone(),
+                    repeats_offset,
+                });
+            }
+            if first.base == self.expected_offset {
+                self.add_intact_run(path, run);
+                return Ok(());
+            }
+            // A filler that repeats an offset has none of its own, so it is not recorded.
+            self.is_beside_repair |= repeats_offset
+                || first.batch.is_written_by_repair()
+                || original_of_padded(&**file, path, &first.batch)?.is_some();
+            let second = intact_batch_at(&mut batches, path, first.batch.end())?;
+            let next_base = second.as_ref().map(|next| next.base).or(following_base);
+            if first.base > self.expected_offset && next_base.is_none_or(|base| base > first.last) {
+                self.advance_to(first.base);
+                self.add_intact_run(path, run);
+                return Ok(());
+            }
+            if !repeats_offset {
+                self.add_batch_out_of_order(path, first.clone(), next_base);
+            }
+            match second {
+                Some(second) => run.first = second,
+                None => return Ok(()),
+            }
+        }
     }
 
     /// Advances to the base offset of a segment. The previous segment may end early, or a segment
@@ -434,53 +317,37 @@ impl OffsetScanner {
         self.expected_offset = offset;
     }
 
-    fn add_intact_batch(&mut self, path: &StorePath, intact: IntactBatch) {
-        self.is_beside_repair = intact.batch.is_written_by_repair();
-        self.is_compacted |= intact.batch.is_compacted() && !self.is_beside_repair;
+    fn add_intact_run(&mut self, path: &StorePath, run: BatchRun) {
+        self.is_beside_repair = run.last.batch.is_written_by_repair();
+        self.is_compacted |= run.is_compacted;
         self.unexplained_bytes = None;
-        self.expected_offset = self.expected_offset.max(intact.last.saturating_add(1));
+        self.expected_offset = self.expected_offset.max(run.last.last.saturating_add(1));
         self.may_have_gap = false;
         self.last_damage = None;
-        match self.runs.last_mut() {
-            Some(run) if run.is_continued_by(path, &intact) => {
-                (run.last, run.following_bytes.end) = (intact.last, intact.batch.end());
-                run.has_transactions |= intact.batch.is_transactional();
-            }
-            _ => self.push_range(intact.into_offset_range(path)),
-        }
-    }
-
-    /// Adds batches that continue the last intact batch, up to an exclusive offset and position.
-    fn extend_last_run(&mut self, end_offset: i64, end_position: u64) {
-        self.expected_offset = end_offset;
-        if let Some(run) = self.runs.last_mut() {
-            run.last = end_offset.saturating_sub(1);
-            run.following_bytes.end = end_position;
-        }
+        let has_several = run.first.batch.position < run.last.batch.position;
+        self.runs.push(ConsecutiveBatches {
+            first_range: run.first.into_offset_range(path),
+            last: run.last.last,
+            last_batch: has_several.then_some(run.last),
+            has_transactions: run.has_transactions,
+        });
     }
 
     fn push_range(&mut self, known: KnownOffsetRange) {
         self.runs.push(known.into());
     }
 
-    /// Handles an intact batch with an unexpected base offset, a field that the checksum does not
-    /// cover. An out-of-order batch is assigned the offsets that its neighbours leave unused, if
-    /// their count matches exactly. `following_base` is the base offset of the intact batch
-    /// directly after it, or else of the next segment.
-    fn add_batch_with_unexpected_offset(
+    /// Handles an intact batch with a wrong base offset, a field that the checksum does not cover.
+    /// It is assigned the offsets that its neighbours leave unused, if their count matches exactly.
+    /// `following_base` is the base offset of the intact batch directly after it, or else of the
+    /// next segment.
+    fn add_batch_out_of_order(
         &mut self,
         path: &StorePath,
         intact: IntactBatch,
         following_base: Option<i64>,
     ) {
         let expected = self.expected_offset;
-        let is_in_order =
-            intact.base >= expected && following_base.is_none_or(|base| base > intact.last);
-        if is_in_order {
-            self.advance_to(intact.base);
-            self.add_intact_batch(path, intact);
-            return;
-        }
         if let Some(following_base) = following_base {
             let last_offset_delta = intact.last.saturating_sub(intact.base);
             let unused_offsets = following_base.saturating_sub(expected);
@@ -503,23 +370,16 @@ impl OffsetScanner {
         self.push_range(intact.into_offset_range(path));
     }
 
-    /// Handles bytes that are not an intact batch, whose header may still name the offsets. Returns
-    /// the position at which to continue.
-    fn skip_damage(
+    /// Handles the bytes from `damage` to `end`, whose header may still name the offsets.
+    fn add_damage(
         &mut self,
-        readers: &mut SegmentReaders<'_>,
-        position: u64,
-    ) -> Result<u64, ReadError> {
-        let InputSegment { path, file, .. } = readers.segment;
-        let header = readers.header_at(position)?;
-        let damage_end = match &header {
-            Some(header) if readers.is_length_trusted(header)? => header.end(),
-            _ => readers.next_plausible_batch(position, self.expected_offset)?,
-        };
-        let damaged = Location::before(path, position, damage_end.saturating_sub(position));
-        let following_base = readers
-            .base_offset_at(damage_end)?
-            .or(self.next_segment_base);
+        segment: &InputSegment,
+        damage: &Damage,
+        end: u64,
+        following_base: Option<i64>,
+    ) {
+        let (start, header) = (damage.bytes.start, &damage.header);
+        let damaged = Location::before(&segment.path, start, end.saturating_sub(start));
         // If the only damaged batch leads up to the next one, no damage explains a gap before it.
         if let Some(header) = header
             .as_ref()
@@ -538,7 +398,7 @@ impl OffsetScanner {
         // The header's offsets are trusted only if they end before the next batch or segment.
         if let Some(header) = header
             && let Some((first, last)) =
-                plausible_offsets_in_header(&header, &damaged, file.size(), expected)
+                plausible_offsets_in_header(header, &damaged, segment.file.size(), expected)
             && following_base.is_none_or(|following_base| last < following_base)
         {
             self.advance_to(first);
@@ -551,7 +411,6 @@ impl OffsetScanner {
             });
             self.expected_offset = last.saturating_add(1);
         }
-        Ok(damage_end)
     }
 }
 
