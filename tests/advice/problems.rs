@@ -162,5 +162,5 @@ fn a_startup_that_fails_also_counts_the_records_that_are_already_missing() {
         &store,
         &["truncate 323 intact records", "A repair saves 323."],
     );
-    assert_eq!(crate::support::steps::stated_losses(&store), [493, 170]);
+    assert_eq!(crate::support::steps::stated_losses(&store), [484, 161]);
 }

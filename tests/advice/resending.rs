@@ -27,10 +27,10 @@ fn the_printed_list_omits_what_the_repair_saves() {
 #[test]
 fn the_printed_list_has_the_records_that_a_destroyed_commit_marker_hides() {
     let store = site("kafka-power-cut");
-    assert_eq!(stated_losses(&store), [241, 118]);
+    assert_eq!(stated_losses(&store), [210, 87]);
     run_printed(&store, "losses").unwrap();
     let list = fs::read_to_string(store.folder.path().join("lost.csv")).unwrap();
-    assert_eq!(list.lines().skip(1).count(), 118);
+    assert_eq!(list.lines().skip(1).count(), 87);
     let rows = json_lines(&store.run("losses --after-repair --user-messages --json"));
     let hidden = rows.iter().filter(|row| row["fate"] == "unreachable");
     let offsets = Vec::from_iter(hidden.map(|row| row["offset"].as_i64().unwrap()));

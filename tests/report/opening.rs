@@ -66,8 +66,8 @@ fn a_failed_startup_does_not_hide_the_losses() {
             "A Kafka broker crashed",
             "partition.metadata",
             "has 8 KiB of zeros",
-            "startup would fail, and at least 493 records would be lost",
-            "saves 323 and leaves at least 170 records lost",
+            "startup would fail, and at least 484 records would be lost",
+            "saves 323 and leaves at least 161 records lost",
         ],
     );
 }

@@ -48,11 +48,11 @@ fn records_that_a_repair_hides_count_in_the_picture_as_in_the_text() {
     let store = Scratch::unpack("advice/problems/kafka-power-cut");
     let svg = picture(&store, "store --broker kafka-4.1.1");
     assert!(
-        svg.replace('\u{a0}', " ").contains(">71 lost<"),
+        svg.replace('\u{a0}', " ").contains(">40 lost<"),
         "{}",
         words(&svg)
     );
-    assert!(outcomes(&svg).1.contains("data-lost=\"71\""));
+    assert!(outcomes(&svg).1.contains("data-lost=\"40\""));
 }
 
 #[test]

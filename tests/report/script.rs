@@ -79,7 +79,7 @@ fn a_repair_of_the_metadata_directory_leaves_log_dirs_alone() {
     }
 }
 
-/// Two scripts, one for each disk, lost 371 records where the plan loses 170.
+/// Two scripts, one for each disk, lost 201 more records than the plan does.
 #[test]
 fn one_script_repairs_several_directories() {
     let store = kafka("powercut-jbod");
