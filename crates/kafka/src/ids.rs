@@ -27,4 +27,3 @@ pub(crate) const REPAIR_TOPIC_IDS_RESET: &str = "topic-ids-reset";
 pub(crate) const REPAIR_TOPIC_ID_AWAY: &str = "topic-id-away";
 pub(crate) const REPAIR_TOPIC_ID_BACK: &str = "topic-id-back";
 pub(crate) const REPAIR_WRONG_INDEXES: &str = "wrong-indexes-rebuilt";
-pub(crate) const K_COMMITS_PARTIAL: &str = "k-commits-partial";

@@ -360,6 +360,9 @@ findings! {
         pub K_LOST_COMMITS = "k-lost-commits" as FollowsLoss & SetsOffsets,
         pub K_LOST_SHARE_STATE = "k-lost-share-state" as FollowsLoss,
     }
+    [AsMaster, ChangedTransactions, Measured, AfterStartup] {
+        pub K_COMMITS_PARTIAL = "k-commits-partial" as FollowsLoss,
+    }
     [Past, LostMessages, Measured, Resend] {
         pub K_COMMIT_UNDONE = "k-commit-undone" as UndoneCommit in LogEnds,
         pub CHECKPOINT_LATER = "checkpoint-later" as LacksData in LogEnds,
