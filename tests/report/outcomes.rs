@@ -48,7 +48,7 @@ fn records_that_a_repair_hides_count_in_the_picture_as_in_the_text() {
     let store = Scratch::unpack("advice/problems/kafka-power-cut");
     let svg = picture(&store, "store --broker kafka-4.1.1");
     assert!(
-        svg.replace('\u{a0}', " ").contains(">40 lost<"),
+        svg.replace('\u{a0}', " ").contains(">at least 40 lost<"),
         "{}",
         words(&svg)
     );

@@ -570,7 +570,7 @@ impl<'a, 't> LossCollector<'a, 't, '_> {
             self.problems.uncounted.push(place);
             self.problems.unlisted.push(loss.clone());
         } else if is_in_file && !loss.is_user_message() && !self.is_truncated(&place) {
-            // A coordinator cannot load its log past these bytes. Their first offset stands for them.
+            // A coordinator cannot load past these bytes. Their first offset stands for them.
             let evidence = LossEvidence::Gap;
             self.emit_loss(Loss {
                 evidence,

@@ -11,6 +11,7 @@ use std::rc::Rc;
 use storescope_bytes::store::{Store, StorePath};
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::edit;
+use storescope_model::result::losses::LossKind;
 use storescope_model::result::plan::Plan;
 
 const SEGMENT: &str = "t-0/00000000000000000000.log";
@@ -210,9 +211,9 @@ fn transactional(offset: i64) -> Vec<u8> {
     sealed(batch)
 }
 
-/// Returns the offsets of the user records that stay lost after the repair, which must write a
+/// Returns the offsets and kinds of what stays lost after the repair, which must write a
 /// marker at offset 1. The transaction index shows that the first transaction was aborted.
-fn lost_beside_marker(hole_bytes: usize, next: i64) -> Vec<i64> {
+fn lost_beside_marker(hole_bytes: usize, next: i64) -> Vec<(i64, LossKind)> {
     let log = [
         transactional(0),
         vec![0; hole_bytes],
@@ -249,15 +250,16 @@ fn lost_beside_marker(hole_bytes: usize, next: i64) -> Vec<i64> {
         &mut drop,
     )
     .unwrap();
-    lost.retain(|loss| loss.is_user_message());
-    lost.iter().map(|loss| loss.slot.offset()).collect()
+    Vec::from_iter(lost.iter().map(|loss| (loss.slot.offset(), loss.kind)))
 }
 
 #[test]
-fn an_offset_that_a_marker_takes_is_lost_unless_it_held_a_marker() {
-    assert_eq!(lost_beside_marker(300, 4), [1, 2, 3]);
-    assert_eq!(lost_beside_marker(300, 2), [1]);
-    assert!(lost_beside_marker(78, 2).is_empty());
+fn an_offset_that_a_marker_takes_is_lost_as_what_it_held() {
+    use LossKind::{Aborted, Internal};
+    let expected = [(1, Aborted), (2, Aborted), (3, Internal)];
+    assert_eq!(lost_beside_marker(300, 4), expected);
+    assert_eq!(lost_beside_marker(300, 2), [(1, Internal)]);
+    assert_eq!(lost_beside_marker(78, 2), [(1, Internal)]);
 }
 
 #[test]
