@@ -250,7 +250,10 @@ fn lost_beside_marker(hole_bytes: usize, next: i64) -> Vec<(i64, LossKind)> {
         &mut drop,
     )
     .unwrap();
-    Vec::from_iter(lost.iter().map(|loss| (loss.slot.offset(), loss.kind)))
+    Vec::from_iter(
+        lost.iter()
+            .map(|loss| (loss.slot.offset(), loss.kind.unwrap())),
+    )
 }
 
 #[test]
