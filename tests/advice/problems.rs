@@ -4,6 +4,10 @@ use crate::support::incidents::{self, incident, json, overwrite, read};
 use crate::support::scratch::{Scratch, stdout};
 use crate::support::steps::{assert_says, commands, run_printed_repair, screen, stated_losses};
 use std::fs;
+use storescope_advice::Consequence;
+use storescope_engine::Analysis;
+use storescope_model::broker::RecoveryOptions;
+use storescope_model::result::problem::Problem;
 
 fn site(name: &str) -> Scratch {
     incidents::site(name).with("--replicas 1")
@@ -163,4 +167,23 @@ fn a_startup_that_fails_also_counts_the_records_that_are_already_missing() {
         &["truncate 323 intact records", "A repair saves 323."],
     );
     assert_eq!(crate::support::steps::stated_losses(&store), [484, 161]);
+}
+
+/// A copy of the store is as old as the store, so the same transactions expire in it.
+#[test]
+fn a_restore_does_not_prevent_what_the_downtime_costs() {
+    let store = Scratch::unpack("advice/all_clear/rocketmq-several-damages");
+    let options = RecoveryOptions {
+        at: Some(1_800_971_100_000),
+        replicas: Some(2),
+        ..RecoveryOptions::default()
+    };
+    let analysis = Analysis::open(&store.store, &options).unwrap();
+    let diagnosis = analysis.diagnosis(&mut drop).unwrap();
+    let problems = diagnosis.problems();
+    let [_, damage] = diagnosis.consequences(&[&problems[0]]);
+    assert_eq!(damage, Consequence::DependsOnRestore);
+    let expires = |it: &&Problem| it.findings.iter().any(|it| it.id == "transactions-expire");
+    let [_, expiry] = diagnosis.consequences(&[problems.iter().find(expires).unwrap()]);
+    assert_ne!(expiry, Consequence::DependsOnRestore);
 }

@@ -5,6 +5,7 @@ use super::{
     AdvisedStep, Assumption, Diagnosis, Headline, Ledger, Problem, RepairEffect, WaitReason,
 };
 use crate::concern::is_cause;
+use crate::problems::findings::is_due_to_downtime;
 use std::collections::{BTreeMap, BTreeSet};
 use storescope_model::effect::{ClaimSubject, Cure, Effect, When};
 use storescope_model::finding::FindingRole;
@@ -128,7 +129,13 @@ impl Diagnosis {
         let after_steps = match &after {
             _ if self.action == AdvisedAction::Unknown => Consequence::Unknown,
             _ if analyses_again && self.begins_with_moving_files() => Consequence::DependsOnStep,
-            None if self.action == AdvisedAction::Restore => Consequence::DependsOnRestore,
+            None if self.action == AdvisedAction::Restore => {
+                match problems.iter().all(|problem| is_due_to_downtime(problem)) {
+                    false => Consequence::DependsOnRestore,
+                    true if remedies().next().is_none() => as_it_is.clone(),
+                    true => Consequence::DependsOnStep,
+                }
+            }
             _ if !is_harmless && remedies().any(Remedy::needs_copy) => {
                 Consequence::DependsOnRestore
             }

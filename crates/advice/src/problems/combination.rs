@@ -1,7 +1,7 @@
 //! Joins the problems of several startups into those of the store, and gives each its remedies.
 
 use super::faults::is_same_fault;
-use super::findings::{expires_timers, identity};
+use super::findings::{expires_timers, identity, is_due_to_downtime};
 use super::intended::is_intended;
 use super::join::{attach, position_of};
 use super::repaired::RepairedScopes;
@@ -407,7 +407,9 @@ impl Combination<'_> {
         }
         if local != Some(0) && !self.plans.is_empty() {
             let damaged = self.indexes_where(|_, it| {
-                it.is_log_fault() || it.cause.kind == CauseKind::Failure || loses(it)
+                it.is_log_fault()
+                    || it.cause.kind == CauseKind::Failure
+                    || loses(it) && !is_due_to_downtime(it)
             });
             self.give(&damaged, &Remedy::Restore);
         }

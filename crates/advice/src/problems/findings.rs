@@ -41,6 +41,12 @@ pub(super) fn expires_timers(finding: &Finding) -> bool {
     finding.is(FindingRole::SkipsTimers) && finding.facts.contains_key("expired")
 }
 
+/// Returns true if only the time that the broker was down causes `problem`. A copy of the store is
+/// as old, so a restore does not help.
+pub(crate) fn is_due_to_downtime(problem: &Problem) -> bool {
+    problem.origin == Origin::Downtime || problem.findings.first().is_some_and(expires_timers)
+}
+
 /// Returns the most specific part of the store that a finding is about.
 fn scope_of(outcome: &Outcome, finding: &Finding) -> Scope {
     if origin_of(finding) == Origin::Crash {

@@ -590,6 +590,8 @@ fn fields_of_record(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::format::batch;
+    use std::rc::Rc;
 
     #[test]
     fn binary_data_is_shown_in_hex() {
@@ -609,26 +611,39 @@ mod tests {
         );
     }
 
+    /// Builds a batch without records that takes 100 offsets from `base`.
+    fn batch_at(base: i64) -> Vec<u8> {
+        let mut bytes = vec![0; batch::HEADER];
+        bytes[..8].copy_from_slice(&base.to_be_bytes());
+        (bytes[11], bytes[16], bytes[26]) = (batch::HEADER as u8 - 12, 2, 99);
+        let crc = batch::computed_crc(&bytes);
+        bytes[17..21].copy_from_slice(&crc.to_be_bytes());
+        bytes
+    }
+
     #[test]
-    fn a_search_skips_other_partitions_and_in_a_large_log_other_segments() {
+    fn a_search_skips_other_partitions_and_undamaged_segments_with_other_offsets() {
         let filter = Filter {
             queue: Some(1..=1),
             queue_offset: Some(100..=200),
             ..Filter::default()
         };
-        for (segment, next, in_small_log, in_large_log) in [
-            ("orders-0/100.log", "orders-0/200.log", false, false),
-            ("orders-1/0.log", "orders-1/100.log", true, false),
-            ("orders-1/0.log", "orders-1/101.log", true, true),
-            ("orders-1/0.log", "orders-2/0.log", true, true),
-            ("orders-1/0.log.swap", "orders-1/100.log", true, true),
-            ("orders-1/200.log", "orders-1/300.log", true, true),
-            ("orders-1/201.log", "orders-1/300.log", true, false),
+        for (partition, base, is_damaged, is_searched) in [
+            (0, 100, true, false),
+            (1, 0, false, false),
+            (1, 0, true, true),
+            (1, 1, false, true),
+            (1, 200, false, true),
+            (1, 201, false, false),
         ] {
-            let [segment, next] = [segment, next].map(StorePath::new);
-            let is_searched =
-                [0, u64::MAX].map(|bytes| may_have_matches(&filter, &segment, Some(&next), bytes));
-            assert_eq!(is_searched, [in_small_log, in_large_log], "{segment}");
+            let mut bytes = batch_at(base);
+            bytes[30] ^= u8::from(is_damaged);
+            let path = format!("orders-{partition}/{base:020}.log");
+            let mut store = Store::new("data");
+            store.insert(StorePath::new(&path), Rc::new(bytes));
+            let segments = list_segment_files(&store, &RecoveryOptions::default());
+            let found = may_have_matches(&store, &filter, &segments[0]).unwrap();
+            assert_eq!(found, is_searched, "{path}");
         }
     }
 }

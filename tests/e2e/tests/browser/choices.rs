@@ -138,5 +138,7 @@ fn a_store_without_a_backup_is_analysed_as_with_that_option() -> Result<()> {
     leave_and_return(&browser)?;
     assert_ne!(browser.text("#fix")?, assumed);
     browser.fill("#backup-switch", "")?;
-    browser.wait_for("the first steps", |it| Ok(it.text("#fix")? == assumed))
+    browser.wait_for("the first steps", |it| Ok(it.text("#fix")? == assumed))?;
+    browser.fill("#backup-switch", "none")?;
+    browser.wait_for_hash("backup=none").map(drop)
 }

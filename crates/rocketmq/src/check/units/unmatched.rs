@@ -371,6 +371,7 @@ mod tests {
             progress: Progress { bytes: 0, of: 0 },
             on_progress: &mut |_| {},
             totals: Default::default(),
+            contradictions: Vec::new(),
         };
         let mut findings = FindingCollector::default();
         queue

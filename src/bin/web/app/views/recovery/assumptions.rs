@@ -7,6 +7,7 @@ use crate::app::views::widgets::release_picker::ReleasePicker;
 use storescope_language::{Language, keys, numbers};
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::facts;
+use storescope_model::result::advice::AdvisedAction;
 use storescope_model::result::basis::Basis;
 use storescope_view::navigation::answers::ClusterAnswers;
 use storescope_view::navigation::route::{Navigation, Route, View};
@@ -20,10 +21,10 @@ pub fn render_assumptions(view: &ViewProps, summary: Option<&Summary>) -> Html {
         <div class="assumptions" id="assumptions">
             <span class="quiet">{ view.language.text(keys::ASSUMES_LABEL) }</span>
             { render_version(view, basis.version.is_decisive) }
-            if summary.is_some() {
+            if let Some(summary) = summary {
                 { render_replicas(view, &basis) }
                 { render_startup_time(view, &basis) }
-                { render_lack_of_backup(view) }
+                { render_backup(view, summary) }
             }
         </div>
     }
@@ -82,12 +83,15 @@ fn render_replicas(view: &ViewProps, basis: &Basis) -> Html {
     }
 }
 
-/// This is the page's `--backup none`, with the way back to the assumption.
-fn render_lack_of_backup(view: &ViewProps) -> Option<Html> {
-    let mut route = view.route.clone();
-    if !std::mem::take(&mut route.asked.has_no_backup) {
+/// This is the page's `--backup none`. It is shown if the steps restore files, or if it is set.
+fn render_backup(view: &ViewProps, summary: &Summary) -> Option<Html> {
+    let has_no_backup = view.route.asked.has_no_backup;
+    let can_choose = summary.action == AdvisedAction::Restore && view.loaded.has_file_contents();
+    if !has_no_backup && !can_choose {
         return None;
     }
+    let mut route = view.route.clone();
+    route.asked.has_no_backup = !has_no_backup;
     route.answers.denied.remove(keys::QUESTION_HAS_COPY);
     let choose = (view.on_navigate).reform(move |_| Navigation::To(Box::new(route.clone())));
     let text = |key| view.language.text(key);
@@ -97,8 +101,9 @@ fn render_lack_of_backup(view: &ViewProps) -> Option<Html> {
     ];
     let options = Vec::from(options.map(|(value, key)| (value.to_owned(), text(key).to_owned())));
     Some(html! {
-        <Choice id="backup-switch" label={text(keys::ASSUMES_BACKUP)} {options} value="none" {choose}
-            is_decisive=true is_fixed=false />
+        <Choice id="backup-switch" label={text(keys::ASSUMES_BACKUP)} {options} {choose}
+            value={if has_no_backup { "none" } else { "" }} is_decisive={has_no_backup}
+            is_fixed=false />
     })
 }
 
