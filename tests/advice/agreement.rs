@@ -6,7 +6,7 @@ use crate::support::aged::aged;
 use crate::support::faults::{STORES, damaged, draw, possible_faults, seeds};
 use crate::support::incidents::json;
 use crate::support::scratch::{Scratch, json_lines, stdout};
-use crate::support::steps::{run_printed, stated_losses};
+use crate::support::steps::{run_printed, screen, stated_losses};
 use fastrand::Rng;
 use rayon::prelude::*;
 use serde_json::Value;
@@ -46,7 +46,17 @@ fn assert_lists_agree(store: &Scratch, trial: &str) -> u64 {
                 rows.len() as u64 + unlisted,
                 "{trial}{options}"
             );
-            let exported = json_lines(&store.run(&format!("export --lost{options}"))).len();
+            let exported = json_lines(&store.run(&format!("export --lost{options}")));
+            // The export also has what an earlier startup has set aside, and names its file.
+            let is_listed = |row: &&Value| {
+                let is_same = |it: &Value| {
+                    ["topic", "partition", "offset"]
+                        .iter()
+                        .all(|key| it[key] == row[key])
+                };
+                row["file"].is_null() || rows.iter().any(is_same)
+            };
+            let exported = exported.iter().filter(is_listed).count();
             assert!(
                 (intact..=rows.len()).contains(&exported),
                 "{exported} of {intact}, {trial}{options}"
@@ -122,10 +132,14 @@ fn judge(seed: u64) -> [bool; 3] {
         "{trial}"
     );
 
+    let has_no_backup = screen(&store).contains("assumes that you have nothing to restore from");
     let repair = run_printed(&store, "repair");
     if let Some(repair) = &repair {
         let says_wait = |text: &str| text.contains("Do not start");
-        let after = store.run("recover");
+        let after = store.run(match has_no_backup {
+            true => "recover --backup none",
+            false => "recover",
+        });
         assert_eq!(
             says_wait(stdout(repair)),
             says_wait(stdout(&after)),

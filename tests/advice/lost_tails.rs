@@ -69,6 +69,9 @@ fn the_entries_alone_call_for_a_repair_unless_the_node_is_a_slave() {
         let offsets = r#"{"offsetTable":{"Orders@g_push":{0:0}}}"#;
         fs::write(store.store.join("config").join(name), offsets).unwrap();
     }
+    // This entry was torn before its tags code, which is a reason of its own for a repair.
+    let torn = store.store.join(format!("consumequeue/Pay/0/{:020}", 0));
+    overwrite(&torn, 204 * 20, &[0; 20]);
     assert_eq!(action(&store), "repair");
     // A slave fetches the same messages to the same offsets.
     assert_eq!(
@@ -194,6 +197,11 @@ fn a_kafka_group_resumes_at_the_first_record_since_the_truncation() {
 #[test]
 fn a_reset_by_hand_to_the_start_of_a_queue_has_a_command() {
     let store = Scratch::unpack("released/stores/rocketmq-offsets").with("--broker rocketmq-5.3.3");
+    // No repair edits a file that has an offset twice.
+    let path = store.store.join("config/consumerOffset.json");
+    let twice = r#"{"offsetTable":{"TopicA@group-1":{0:1061},"#;
+    let text = fs::read_to_string(&path).unwrap();
+    fs::write(path, text.replacen(r#"{"offsetTable":{"#, twice, 1)).unwrap();
     assert_says(
         &store,
         &[

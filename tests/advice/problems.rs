@@ -29,7 +29,8 @@ fn two_damaged_pages_are_two_problems_with_their_own_costs() {
         &["A repair saves 351.", "config/consumerOffset.json"],
     );
     let steps = answer["advice"]["steps"].as_array().unwrap();
-    assert_eq!(steps.last().unwrap()["sentence"], "Start the broker.");
+    // Only the resending of the export follows the startup.
+    assert_eq!(steps[steps.len() - 2]["sentence"], "Start the broker.");
 }
 
 /// On the real broker, a repair left 8 messages unavailable instead of 834. The last message of

@@ -260,7 +260,7 @@ fn a_node_that_is_asked_whether_it_is_alone_is_not_called_the_only_copy() {
 #[test]
 fn steps_that_assume_no_copy_restore_nothing() {
     let text = screen(&site("kafka-rlm-page"));
-    let (question, steps) = text.split_once(" 1. ").unwrap();
+    let (question, steps) = text.rsplit_once(" 1. ").unwrap();
     assert!(
         question.contains("assumes that you have nothing to restore from"),
         "{text}"

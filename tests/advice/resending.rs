@@ -4,7 +4,9 @@ use crate::support::cluster::Cluster;
 use crate::support::faults::{self, Change, Fault};
 use crate::support::incidents::{incident, json, operation, site};
 use crate::support::scratch::{Scratch, json_lines};
-use crate::support::steps::{commands, run_in_shell, run_printed, screen, stated_losses};
+use crate::support::steps::{
+    assert_says, commands, run_in_shell, run_printed, screen, stated_losses,
+};
 use std::fs;
 
 fn damaged() -> Scratch {
@@ -90,14 +92,15 @@ fn a_timed_message_with_a_destroyed_copy_is_sent_again_once() {
         subject: String::new(),
     };
     let store = faults::damaged("rocketmq-abandoned-group", &[&fault]);
-    let text = screen(&store);
-    assert!(!text.contains("storescope export"), "{text}");
-    run_printed(&store, "losses").unwrap();
-    let list = fs::read_to_string(store.folder.path().join("lost.csv")).unwrap();
-    for key in ["timer1908", "timer2024"] {
-        assert_eq!(list.matches(key).count(), 1, "{list}");
+    for (command, file) in [("losses", "lost.csv"), ("export", "lost.jsonl")] {
+        run_printed(&store, command).unwrap();
+        let list = fs::read_to_string(store.folder.path().join(file)).unwrap();
+        for key in ["timer1908", "timer2024"] {
+            let rows = list.lines().filter(|row| row.contains(key));
+            assert_eq!(rows.count(), 1, "{list}");
+        }
     }
-    // Without the index, nothing proves that they were delivered.
+    assert_says(&store, &["Producers must send only the rest."]);
     fs::remove_dir_all(store.store.join("index")).unwrap();
     assert!(screen(&store).contains("storescope export"));
 }

@@ -90,7 +90,8 @@ fn a_damaged_tag_is_a_difference() {
         (&log["altered"], &log["alteredAt"]),
         (&json!(1), &json!(676))
     );
-    assert_eq!(comparison["advice"]["action"], "unknown");
+    // The queue entry shows which node has the flipped bit.
+    assert_eq!(comparison["advice"]["action"], "repair");
 }
 
 #[test]

@@ -51,7 +51,7 @@ fn destroyed_markers_are_not_user_records() {
     let rows = json_lines(&store.run("losses --user-messages --json"));
     assert_eq!(rows.len() as u64, lost);
     assert_says(&store, &["at least", "only partly visible"]);
-    let answer = json(&store, "plan").to_string();
+    let answer = json(&store, "recover").to_string();
     assert!(answer.contains("k-commits-partial"));
 }
 

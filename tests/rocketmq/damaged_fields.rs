@@ -3,14 +3,15 @@
 use crate::store::passes::{Message, QUEUES};
 use crate::support::incidents::LOG;
 use rayon::prelude::*;
+use std::fs;
 use std::ops::Range;
-use std::rc::Rc;
-use storescope_bytes::store::{Store, StorePath, read_range};
+use storescope_bytes::store::{StorePath, read_range};
 use storescope_engine::Analysis;
 use storescope_model::Severity;
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::edit;
 use storescope_model::result::advice::AdvisedAction;
+use tempfile::TempDir;
 
 const DAMAGED_MESSAGE: u64 = 403;
 const QUEUE: &str = "consumequeue/Orders/3/00000000000000000000";
@@ -50,27 +51,32 @@ impl Files {
             queue.resize(4000, 0);
             files.push((format!("consumequeue/Orders/{id}/{:020}", 0), queue));
         }
+        files.push(("checkpoint".to_owned(), vec![0; 4096]));
         files.extend(is_crashed.then(|| ("abort".to_owned(), Vec::new())));
         Self { files, record }
     }
 
-    fn with_flipped_bit(&self, file: &str, at: usize, bit: u8) -> Analysis {
-        let mut store = Store::new("store");
+    fn with_flipped_bit(&self, file: &str, at: usize, bit: u8) -> (TempDir, Analysis) {
+        let folder = tempfile::tempdir_in(fixtures::scratch_folder()).unwrap();
         for (path, mut bytes) in self.files.clone() {
             if path == file {
                 bytes[at] ^= 1 << bit;
             }
-            store.insert(StorePath::new(&path), Rc::new(bytes));
+            let path = folder.path().join(path);
+            fs::create_dir_all(path.parent().unwrap()).unwrap();
+            fs::write(path, bytes).unwrap();
         }
         let options = RecoveryOptions {
             release: Some("rocketmq-4.9.7".into()),
+            disk_usage: Some(fixtures::disk::USAGE_PERCENT),
             ..RecoveryOptions::default()
         };
-        Analysis::from_files(store, &options, &mut drop).unwrap()
+        let analysis = Analysis::open(folder.path(), &options).unwrap();
+        (folder, analysis)
     }
 
     fn assert_restored(&self, file: &str, at: usize, bit: u8) {
-        let analysis = self.with_flipped_bit(file, at, bit);
+        let (_folder, analysis) = self.with_flipped_bit(file, at, bit);
         let place = format!("bit {bit} of byte {at} in {file}, record {:?}", self.record);
         let action = analysis.diagnosis(&mut drop).unwrap().action();
         assert_eq!(action, AdvisedAction::Repair, "{place}");
@@ -117,7 +123,7 @@ fn a_flipped_bit_in_a_tags_code_is_corrected_in_the_queue() {
 #[test]
 fn a_tag_that_either_side_explains_is_reported_and_left_alone() {
     let files = Files::new(true, &["b", "c"]);
-    let analysis = files.with_flipped_bit(LOG, files.record.end - 1, 0);
+    let (_folder, analysis) = files.with_flipped_bit(LOG, files.record.end - 1, 0);
     assert!(analysis.plans(&mut drop).unwrap()[0].is_unrepaired());
     let outcome = analysis.outcome(&mut drop).unwrap();
     assert!(outcome.findings.iter().any(|it| it.id == "tag-in-doubt"));
@@ -126,7 +132,7 @@ fn a_tag_that_either_side_explains_is_reported_and_left_alone() {
 #[test]
 fn check_reports_a_flipped_queue_id_once_and_under_the_right_queue() {
     let files = Files::new(false, &["paid"]);
-    let analysis = files.with_flipped_bit(LOG, files.record.start + 12, 0);
+    let (_folder, analysis) = files.with_flipped_bit(LOG, files.record.start + 12, 0);
     let mut findings = analysis.check(&mut drop).unwrap().findings;
     findings.retain(|finding| finding.severity < Severity::Info);
     let [finding] = &findings[..] else {

@@ -17,5 +17,7 @@ pub mod scratch;
 pub mod steps;
 #[cfg(unix)]
 pub mod synthetic;
+#[cfg(unix)]
+pub mod work;
 
 pub use analysed::*;

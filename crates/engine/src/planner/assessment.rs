@@ -274,11 +274,6 @@ fn prepare_search<'s>(
     let simulator = prepare_simulator(store, recovery, options, scope, progress)?;
     let broker_used = &recovery.outcome.broker;
     let is_thorough = simulator.skipped_files.is_empty();
-    let version_conflict = if scope.is_quick() {
-        None
-    } else {
-        (simulator.broker).newer_format_in_old_files(store, &simulator.options)?
-    };
     let other_versions = if is_thorough {
         crate::lab::other_release_groups(store, options, broker_used)
             .iter()
@@ -296,7 +291,7 @@ fn prepare_search<'s>(
         always_tests_second_crash: is_thorough,
         seeks_faster_plan: scope.faster_plans,
         last_startup: None,
-        version_conflict,
+        version_conflict: None,
         revealed: Vec::new(),
     })
 }

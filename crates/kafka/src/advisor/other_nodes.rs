@@ -1,10 +1,8 @@
 //! Limits what a follower fetches again to what the other nodes have, if their files were given.
 
 use crate::analysis::consumer::LoadedBroker;
-use crate::release::SegmentReadMode;
 use crate::repairs::partition_dir_of;
-use crate::survey::offset_evidence::{OffsetEvidence, scan_offsets};
-use crate::survey::segments::input_segments;
+use crate::survey::replica_ends::highest_end_of_replicas;
 use std::collections::BTreeMap;
 use storescope_bytes::decode::num::pos_of;
 use storescope_bytes::store::{ReadError, Store, StorePath};
@@ -20,11 +18,8 @@ impl ReplicaLogEnds {
         let mut ends = BTreeMap::new();
         let logs = loaded.partitions.iter();
         for log in logs.filter(|log| log.replication == ReplicationRole::Follower) {
-            for replica in store.replicas.iter().filter(|it| it.is_dir(&log.dir)) {
-                let end = intact_log_end(replica, loaded.policy.read_mode, &log.dir)?;
-                let highest = ends.entry(log.dir.clone()).or_insert(end);
-                *highest = end.max(*highest);
-            }
+            let end = highest_end_of_replicas(store, loaded.policy.read_mode, &log.dir)?;
+            ends.extend(end.map(|end| (log.dir.clone(), end)));
         }
         Ok(Self(ends))
     }
@@ -47,20 +42,4 @@ impl ReplicaLogEnds {
         ];
         parts.into_iter().flatten().for_each(visit);
     }
-}
-
-/// Returns the offset after the last intact batch of the partition in `dir`.
-fn intact_log_end(
-    store: &Store,
-    read_mode: SegmentReadMode,
-    dir: &StorePath,
-) -> Result<i64, ReadError> {
-    let segments = input_segments(store, read_mode, dir)?;
-    let Some(last) = segments.last() else {
-        return Ok(0);
-    };
-    let runs = scan_offsets(std::slice::from_ref(last), read_mode, &mut drop)?.runs;
-    let intact =
-        (runs.iter()).filter(|run| matches!(run.first_range.evidence, OffsetEvidence::Batch(..)));
-    Ok(intact.fold(last.base, |end, run| end.max(run.last.saturating_add(1))))
 }

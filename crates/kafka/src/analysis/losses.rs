@@ -29,6 +29,7 @@ use crate::survey::offset_evidence::{
     ConsecutiveBatches, DestroyedRange, KnownOffsetRange, MAX_MISSING_OFFSETS, OffsetEvidence,
     ScannedOffsets, scan_offsets,
 };
+use crate::survey::replica_ends::highest_end_of_replicas;
 use crate::survey::runs::Piece;
 use crate::survey::segments::{InputSegment, input_segments};
 use crate::topics::{self, Reader};
@@ -609,6 +610,14 @@ impl<'a, 't> LossCollector<'a, 't, '_> {
         if first >= end {
             return Ok(());
         }
+        // The offsets that no node has are divided into kinds on their own, so their count is the
+        // same whether or not a repair copies the others.
+        let (store, read_mode) = (self.broker.store, self.broker.policy.read_mode);
+        let replicas_end = highest_end_of_replicas(store, read_mode, &self.served.dir)?;
+        if let Some(cut) = replicas_end.filter(|cut| first < *cut && *cut < end) {
+            self.report_unknown(first, cut.saturating_sub(1), None, LossEvidence::Offset)?;
+            first = cut;
+        }
         self.report_unknown(first, end.saturating_sub(1), None, LossEvidence::Offset)
     }
 
@@ -796,9 +805,6 @@ impl<'a, 't> LossCollector<'a, 't, '_> {
         let is_truncated = self.is_truncated(&location);
         let outcome = self.history.outcome_of(batch);
         let is_aborted = outcome == Some(TransactionOutcome::Aborted);
-        if outcome == Some(TransactionOutcome::Committed) {
-            self.add_lost_commits(batch.header.producer_id().ok(), first, last)?;
-        }
         let decoded = none_if_thrown(self.reader_of(path)?.records(batch))?.unwrap_or_default();
         let offset_shift =
             true_base.map_or(0, |base| base.wrapping_sub(stored_base(batch, &decoded)));
@@ -838,6 +844,11 @@ impl<'a, 't> LossCollector<'a, 't, '_> {
             // The broker has no limit on a batch's expansion, so such records are intact.
             let is_intact = decoded.fault == Some(RecordError::TooLarge);
             self.report_undecoded(next_offset..=last, &location, is_intact);
+        }
+        // Compaction leaves offsets without a record, and even empty batches.
+        let loses_records = next_offset > first || decoded.fault.is_some();
+        if loses_records && outcome == Some(TransactionOutcome::Committed) {
+            self.add_lost_commits(batch.header.producer_id().ok(), first, last)?;
         }
         Ok(())
     }

@@ -11,6 +11,7 @@
 //! | `runs` | the runs and the damage of one segment |
 //! | `segments` | the segment files of a partition, each with its survey |
 //! | `offset_evidence` | the offsets that a partition's files show to have existed |
+//! | `replica_ends` | how far the other nodes' copies of a partition reach |
 //! | `intact_batches` | the intact batches and records of a partition or a topic |
 
 pub(crate) mod indexes;
@@ -19,5 +20,6 @@ pub(crate) mod memo;
 pub(crate) mod next_batch;
 pub(crate) mod offset_evidence;
 pub(crate) mod repair_traces;
+pub(crate) mod replica_ends;
 pub(crate) mod runs;
 pub(crate) mod segments;

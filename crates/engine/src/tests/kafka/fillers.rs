@@ -262,7 +262,7 @@ fn an_offset_that_a_marker_takes_is_lost_as_what_it_held() {
     let expected = [(1, Aborted), (2, Aborted), (3, Internal)];
     assert_eq!(lost_beside_marker(300, 4), expected);
     assert_eq!(lost_beside_marker(300, 2), [(1, Internal)]);
-    assert_eq!(lost_beside_marker(78, 2), [(1, Internal)]);
+    assert_eq!(lost_beside_marker(78, 2), []);
 }
 
 #[test]

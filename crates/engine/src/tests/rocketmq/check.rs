@@ -190,13 +190,13 @@ fn wrong_queue_entries_are_classified() {
         ((0, 0, 0), "unit-empty"),
         ((0, i32::MAX, 0), "unit-filler"),
         ((1746, 301, 0), "unit-size"),
-        ((1746, 300, 77), "unit-tags"),
     ] {
         let checked = check_modified(|store| write_queue_entry(store, 2, unit));
-        let (at, length) = if id == "unit-tags" { (52, 8) } else { (40, 20) };
-        assert_found(&checked, id, QUEUE, at, length);
+        assert_found(&checked, id, QUEUE, 40, 20);
         assert_eq!(kinds(&checked), BTreeSet::from([id]), "{unit:?}");
     }
+    let checked = check_modified(|store| write_queue_entry(store, 2, (1746, 300, 77)));
+    assert_eq!(kinds(&checked), BTreeSet::from(["field-damaged"]));
     // Shift the later entries forward by one, as after a recovery that skipped a message.
     let checked = check_modified(|store| file(store, QUEUE).copy_within(60.., 40));
     assert_found(&checked, "unit-shifted", QUEUE, 40, 20);

@@ -45,16 +45,6 @@ impl MessageTally {
 
 /// Proposes edits to make before a startup.
 pub trait RepairProposer: StoreDetector {
-    /// Returns the finding that the release cannot read intact data in the files that the startup
-    /// of a large log has left out. A repair would take that data for damage, and destroy it.
-    fn newer_format_in_old_files(
-        &self,
-        _store: &Store,
-        _options: &RecoveryOptions,
-    ) -> Result<Option<Finding>, ReadError> {
-        Ok(None)
-    }
-
     /// Returns the next repair that the broker needs before it can serve clients, usually for the
     /// file that stopped the startup. Returns `None` if no repair is needed, or none is known to
     /// help.

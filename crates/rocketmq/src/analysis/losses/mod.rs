@@ -76,8 +76,9 @@ const PROGRESS_INTERVAL_BYTES: u64 = 8 << 20;
 /// enough to show that a reader stops.
 const MAX_UNINDEXED_ENTRIES: usize = 10_000;
 
-/// A search that only counts still gives this many losses a row each. Reports show their places.
-pub(crate) const DETAILED_LOSSES: u64 = 10_000;
+/// A search that only counts still gives this many losses a row each. Reports show their places,
+/// and their keys show which delayed and half messages the broker has passed.
+pub(crate) const DETAILED_LOSSES: u64 = 100_000;
 
 /// What a search for losses needs to know besides the stores.
 #[derive(Clone, Copy)]
