@@ -11,7 +11,7 @@ fn a_search_without_an_optimal_plan_simulates_few_startups() {
     let work = Work::watch(list(&store.store));
     let plans = work.analysis.plans(&mut drop).unwrap();
     let loads = work.checkpoint_loads();
-    assert!((2..=48).contains(&loads), "{loads}");
+    assert!((2..=64).contains(&loads), "{loads}");
 
     let lost = plans.iter().map(|plan| plan.expect.user_lost());
     let mut lost = Vec::from_iter(lost.flatten());

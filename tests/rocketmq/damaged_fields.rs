@@ -52,6 +52,7 @@ impl Files {
             files.push((format!("consumequeue/Orders/{id}/{:020}", 0), queue));
         }
         files.push(("checkpoint".to_owned(), vec![0; 4096]));
+        files.push(("lock".to_owned(), b"lock".to_vec()));
         files.extend(is_crashed.then(|| ("abort".to_owned(), Vec::new())));
         Self { files, record }
     }

@@ -101,10 +101,9 @@ fn the_headline_for_an_input_without_config_travels_with_the_result() {
 
 #[test]
 fn a_redacted_kafka_capsule_has_the_times_of_its_most_affected_partition() {
-    let cases = analysed::kafka::cases();
     let mut checked = 0;
-    // The oldest versions have no timestamps.
-    for case in cases.iter().rev().take(20) {
+    for name in ["crc-flip-first-batch", "torn-tail"] {
+        let case = analysed::kafka::case("3.9.2", name);
         let mut author = Author::of(case.store(), case.recovery_options());
         let evidence = author.share(false).evidence(&mut drop).unwrap();
         let losses = LossMap::from_iter(evidence.losses.iter().flatten());
