@@ -73,7 +73,7 @@ fn the_button_of_an_export_step_saves_the_file_of_its_command() {
         })
         .1
     };
-    cluster.shell(&commands(&cluster.comparison())[0]);
+    cluster.shell(commands(&cluster.comparison())[0]);
     let expected = fs::read(cluster.path(&step.file)).unwrap();
     assert!(!expected.is_empty() && save(Vec::new()) == expected);
     assert!(save(vec![export.clone()]).is_empty());

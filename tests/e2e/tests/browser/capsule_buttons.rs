@@ -105,7 +105,7 @@ fn a_kafka_capsule_has_a_time_axis_and_says_where_its_names_come_from() -> Resul
             |reader| reader.exists("#capsule"),
         )?;
         let notice = reader.text("#capsule")?;
-        assert!(notice.contains(&*crate::texts::english(key)), "{notice}");
+        assert!(notice.contains(crate::texts::english(key)), "{notice}");
         assert_eq!(notice.contains("redacted"), files.len() == 1);
         reader.wait_for_element("#map .axis .time")?;
     }
