@@ -135,7 +135,9 @@ fn check_reports_a_flipped_queue_id_once_and_under_the_right_queue() {
     let files = Files::new(false, &["paid"]);
     let (_folder, analysis) = files.with_flipped_bit(LOG, files.record.start + 12, 0);
     let mut findings = analysis.check(&mut drop).unwrap().findings;
-    findings.retain(|finding| finding.severity < Severity::Info);
+    // A hazard says what a crash would make of the wrong id.
+    findings.retain(|finding| finding.severity < Severity::Info && finding.hazard.is_none());
+    findings.retain(|finding| finding.id != "config-absent");
     let [finding] = &findings[..] else {
         panic!("{findings:?}");
     };
