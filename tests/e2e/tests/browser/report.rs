@@ -33,6 +33,10 @@ fn drop_on_page(path: &Path) -> Result<(Browser, String)> {
     outcome["problems"].take();
     // The last premise is the owners, which only an archive shows.
     outcome["advice"]["basis"][5].take();
+    // Only a saved result says that the page had asked for `config/`.
+    if let Some(findings) = outcome["findings"].as_array_mut() {
+        findings.retain(|finding| finding["id"] != "config-wanted");
+    }
     Ok((browser, outcome.to_string()))
 }
 
@@ -45,6 +49,8 @@ fn lines(report: &str) -> Vec<&str> {
         format!("{created}{}", english("verdict.colon")),
         format!("<dt>{created}</dt>"),
         "](".to_owned(),
+        // The command line does not ask for `config/`.
+        "The page that saved this result had asked for".to_owned(),
         english("report.basis").replace("**", ""),
     ];
     let same = |line: &&str| !line.is_empty() && !others.iter().any(|other| line.contains(other));
