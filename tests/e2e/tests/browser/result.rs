@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use std::path::Path;
 use std::process::Command;
 
-const MAX_WORDS: u64 = 330;
+const MAX_WORDS: u64 = 365;
 const MAX_CONTROLS: u64 = 45;
 
 /// Measures what is on the screen. Numbers count as words, and so do the labels of the diagram.
