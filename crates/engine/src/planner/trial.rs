@@ -136,8 +136,7 @@ impl PlanSimulator<'_> {
         }
     }
 
-    /// Simulates one startup. It reports that the work goes on, but no bytes, because the first
-    /// startup has read them.
+    /// Simulates one startup. Its progress has no bytes, because the first startup read them.
     pub fn recover(
         &mut self,
         store: &Store,
