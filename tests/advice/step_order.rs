@@ -100,6 +100,12 @@ fn absent_batch_queues_are_asked_for_instead_of_blaming_the_offsets() {
     let outcome = store.open().outcome(&mut drop).unwrap();
     assert!(outcome.counts.queue_entries_rebuilt > 0);
     assert_eq!(outcome.known_rebuilt_queue_entries(), 0);
+    // The picture then draws these queues as unknown.
+    let coverage = outcome.queue_coverage().unwrap();
+    assert_eq!(
+        coverage.absent_entries,
+        outcome.counts.queue_entries_rebuilt
+    );
 }
 
 #[test]

@@ -39,13 +39,11 @@ impl QueueCoverage {
 }
 
 impl Outcome {
-    /// Returns the coverage of an input without the directory of the queues, if a queue is absent.
+    /// Returns the coverage of an input without a directory of queues, if a queue is absent.
     pub fn queue_coverage(&self) -> Option<QueueCoverage> {
-        let is_selection = self.findings.iter().any(shows_queues_left_out);
-        is_selection.then(|| self.queues_without_files())?
-    }
-
-    fn queues_without_files(&self) -> Option<QueueCoverage> {
+        if !self.findings.iter().any(shows_queues_left_out) {
+            return None;
+        }
         let mut kinds: Vec<LaneKind> = self.map.lanes.iter().map(|lane| lane.kind).collect();
         let mut coverage = QueueCoverage {
             provided: kinds
@@ -77,15 +75,8 @@ impl Outcome {
 
     /// Counts the rebuilt queue entries, without those of queues that were left out of the input.
     pub fn known_rebuilt_queue_entries(&self) -> u64 {
-        let lacks_queues =
-            |it: &Finding| shows_queues_left_out(it) || it.is(FindingRole::LacksQueues);
-        let absent = self
-            .findings
-            .iter()
-            .any(lacks_queues)
-            .then(|| self.queues_without_files());
-        let unknown = absent
-            .flatten()
+        let unknown = self
+            .queue_coverage()
             .map_or(0, |coverage| coverage.absent_entries);
         self.counts.queue_entries_rebuilt.saturating_sub(unknown)
     }
@@ -94,5 +85,6 @@ impl Outcome {
 fn shows_queues_left_out(finding: &Finding) -> bool {
     let parts = finding.facts.get("parts").and_then(Fact::as_text);
     finding.facts.contains_key(SOME_QUEUES)
+        || finding.is(FindingRole::LacksQueues)
         || finding.id == ids::PARTS_MISSING && parts.is_some_and(|it| it.contains("consumequeue"))
 }
