@@ -5,6 +5,7 @@
 //! `storescope_engine::lab::faults` translates each action into byte-level [`super::edit::Edit`]s.
 
 use serde::{Deserialize, Serialize};
+use storescope_bytes::decode::fields::is_zero;
 use storescope_bytes::decode::num::usize_of;
 use storescope_bytes::store::StorePath;
 
@@ -93,10 +94,6 @@ pub struct SimulatedMessageSpec {
     /// The time between two of RocketMQ's messages, if it is not one second.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub interval_seconds: Option<u32>,
-}
-
-fn is_zero(delay: &u8) -> bool {
-    *delay == 0
 }
 
 impl SimulatedMessageSpec {

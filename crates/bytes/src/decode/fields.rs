@@ -71,8 +71,8 @@ pub struct FieldTree {
 }
 
 /// Returns true for 0. It serves as a `skip_serializing_if` predicate.
-pub fn is_zero(number: &u64) -> bool {
-    *number == 0
+pub fn is_zero<N: From<u8> + PartialEq>(number: &N) -> bool {
+    *number == N::from(0)
 }
 
 impl FieldTree {

@@ -4,6 +4,7 @@ use crate::Finding;
 use crate::result::advice::AdvisedAction;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use storescope_bytes::decode::fields::is_zero;
 
 /// One text by the tag of its language.
 pub type Translations = BTreeMap<String, String>;
@@ -53,10 +54,6 @@ pub struct NodeProblem {
     /// Keeps problems apart, and in order, whose sentences become equal when they are redacted.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub rank: usize,
-}
-
-fn is_zero(number: &usize) -> bool {
-    *number == 0
 }
 
 impl NodeProblem {

@@ -13,6 +13,7 @@ use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use storescope_bytes::decode::fields::is_zero;
 use storescope_bytes::store::StorePath;
 
 /// The id of a recovery rule (one decision of the broker). It is a static string during recovery,
@@ -256,10 +257,6 @@ pub struct Step {
     /// The lines that the broker logs between the previous step and this one.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub log: Vec<LogLine>,
-}
-
-fn is_zero(count: &u64) -> bool {
-    *count == 0
 }
 
 fn default_count() -> u64 {

@@ -6,6 +6,7 @@
 use crate::replay::trace::Location;
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
+use storescope_bytes::decode::fields::is_zero;
 use storescope_bytes::decode::num::{pos_of, usize_of};
 use storescope_bytes::store::StorePath;
 
@@ -68,10 +69,6 @@ pub struct Loss {
     /// may have held millions.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub more: u64,
-}
-
-pub(super) fn is_zero(count: &u64) -> bool {
-    *count == 0
 }
 
 impl Loss {

@@ -17,6 +17,7 @@ use crate::replay::trace::LogLine;
 use crate::scope::Scope;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use storescope_bytes::decode::fields::is_zero;
 use storescope_bytes::store::{Store, StorePath};
 
 /// One repair of a copy of a store, which can be applied on its own or together with others.
@@ -402,7 +403,7 @@ pub struct ExpectedPlanResult {
     pub destroyed: u64,
     /// The number of destroyed messages that an export takes from their intact delayed or
     /// transactional original. It is counted only for the advised plan.
-    #[serde(default, skip_serializing_if = "super::losses::is_zero")]
+    #[serde(default, skip_serializing_if = "is_zero")]
     pub rescued: u64,
     /// The side effects on applications. They are `None` if the plan needs a backup, or if an older
     /// storescope version saved the plan.

@@ -5,6 +5,7 @@ use std::fs::File;
 use std::io::{Read, Seek, SeekFrom};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
+use storescope_bytes::store::find::is_zeros;
 
 /// The size in which changes are recorded. File systems allocate blocks of this size, so a page is
 /// a hole or data.
@@ -95,12 +96,6 @@ impl Input {
 /// Returns as many zeros as `range` is long.
 pub fn zeros(range: &Range<u64>) -> Vec<u8> {
     vec![0; (range.end - range.start) as usize]
-}
-
-/// Returns true if a page holds only zeros.
-pub fn is_zeros(page: &[u8]) -> bool {
-    static ZEROS: [u8; PAGE as usize] = [0; PAGE as usize];
-    ZEROS.starts_with(page)
 }
 
 /// Splits a range into parts that fit into memory.

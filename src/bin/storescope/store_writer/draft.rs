@@ -4,9 +4,7 @@ use super::attributes::Attributes;
 use super::changes::{
     Changes, DeletedLinks, Extent, FileChange, FileState, FolderChange, SavedBytes, Side, States,
 };
-use super::content::{
-    Input, PAGE, chunks, complete_pages, is_zeros, merged, overlap, pages, relative_to,
-};
+use super::content::{Input, PAGE, chunks, complete_pages, merged, overlap, pages, relative_to};
 use super::error::{Error, IoResultExt, Result, if_present, shown};
 use super::file_use::FileUse;
 use super::path::{RelativePath, encode};
@@ -15,6 +13,7 @@ use std::fs::{self, Metadata};
 use std::ops::Range;
 use std::path::Path;
 use storescope_bytes::store::ReadAt;
+use storescope_bytes::store::find::is_zeros;
 use storescope_bytes::store::spliced::{FileSlice, SplicedFile};
 use storescope_language::keys;
 use storescope_model::facts;

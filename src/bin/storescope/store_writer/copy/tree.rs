@@ -2,7 +2,7 @@
 
 use super::super::StoreLocation;
 use super::super::attributes::Attributes;
-use super::super::content::{Input, chunks, is_zeros, merged, pages, relative_to, zeros};
+use super::super::content::{Input, chunks, merged, pages, relative_to, zeros};
 use super::super::disk::{Disk, Operation};
 use super::super::draft::Step;
 use super::super::error::{Error, IoResultExt, Result};
@@ -16,6 +16,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use storescope_bytes::store::disk::current_metadata;
 use storescope_bytes::store::find::end_of_data;
+use storescope_bytes::store::find::is_zeros;
 use storescope_bytes::store::{ReadAt, Store};
 use storescope_language::keys;
 use storescope_model::Progress;
