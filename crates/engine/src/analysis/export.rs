@@ -5,8 +5,10 @@ use crate::SimulationError;
 use serde::Deserialize;
 use std::collections::HashSet;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
+use storescope_bytes::decode::num::u64_of;
 use storescope_model::Progress;
 use storescope_model::broker::salvage::{ExportSelection, ExportSummary};
+use storescope_model::result::advice::AdvisedAction;
 
 /// The members of an exported line that do not describe its content.
 #[derive(Deserialize)]
@@ -46,9 +48,36 @@ impl ExportedSet {
         self.0.insert(message.identity())
     }
 
-    /// Returns true if the message was in the set.
-    pub fn remove(&mut self, message: &ExportedLine) -> bool {
-        self.0.remove(&message.identity())
+    /// Adds the message of a line that an export has just written.
+    pub fn insert_line(&mut self, line: &str) {
+        self.0
+            .extend(ExportedLine::parse(line).map(|message| message.identity()));
+    }
+
+    /// Counts the messages of this set that the advised repair saves. They must all be lost
+    /// without it. Returns `None` if no repair is advised.
+    pub fn count_saved_by_repair(
+        mut self,
+        analysis: &Analysis,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Option<u64>, SimulationError> {
+        let diagnosis = analysis.diagnosis(progress)?;
+        let has_repair = diagnosis.steps().iter().any(|step| step.repair().is_some());
+        if !has_repair && diagnosis.action() != AdvisedAction::Repair {
+            return Ok(None);
+        }
+        let selection = ExportSelection {
+            only_lost: true,
+            ..ExportSelection::default()
+        };
+        let remove_still_lost = &mut |line: &str| {
+            if let Some(message) = ExportedLine::parse(line) {
+                self.0.remove(&message.identity());
+            }
+        };
+        let repaired = analysis.after_repair(progress)?;
+        repaired.export(&selection, remove_still_lost, progress)?;
+        Ok(Some(u64_of(self.0.len())))
     }
 }
 

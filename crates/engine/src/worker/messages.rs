@@ -2,11 +2,11 @@
 
 use super::error::WorkerError;
 use super::session::StoreSession;
-use crate::analysis::export::{ExportedLine, ExportedSet, export_each_once};
+use crate::analysis::export::{ExportedSet, export_each_once};
 use crate::{Analysis, operations};
 use std::io::Write;
 use storescope_model::Progress;
-use storescope_model::broker::salvage::ExportSummary;
+use storescope_model::broker::salvage::{ExportSummary, SavedByRepair};
 use storescope_model::contents::filter::Filter;
 use storescope_view::browse::message_export::MessageExport;
 
@@ -27,9 +27,23 @@ impl StoreSession {
                 &mut *self
             };
             let (analysis, selections) = (&session.analysis, &export.selections);
-            Ok(export_each_once(
-                analysis, selections, seen, write, progress,
-            )?)
+            let ignores_repair =
+                !export.is_after_repair && selections.iter().all(|it| it.only_lost);
+            let mut written = ExportedSet::default();
+            let write = &mut |line: &str| {
+                write(line);
+                if ignores_repair {
+                    written.insert_line(line);
+                }
+            };
+            let mut summary = export_each_once(analysis, selections, seen, write, progress)?;
+            if ignores_repair && summary.exported > 0 {
+                summary.saved_by_repair = match written.count_saved_by_repair(analysis, progress) {
+                    Ok(saved) => saved.map_or(SavedByRepair::NoRepair, SavedByRepair::Messages),
+                    Err(_) => SavedByRepair::Unknown,
+                };
+            }
+            Ok(summary)
         })
     }
 
@@ -78,11 +92,7 @@ fn write_export<E>(
 ) -> Result<ExportSummary, WorkerError> {
     let mut seen = ExportedSet::default();
     for export in earlier {
-        let remember = &mut |line: &str| {
-            if let Some(message) = ExportedLine::parse(line) {
-                seen.insert(&message);
-            }
-        };
+        let remember = &mut |line: &str| seen.insert_line(line);
         run(export, ExportedSet::default(), remember)?;
     }
     write_lines(file, |write| run(export, seen, write))

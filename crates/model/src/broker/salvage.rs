@@ -257,6 +257,20 @@ pub struct ExportSummary {
     /// Rows of a saved list that must not be sent again. They are not among the `exported` ones.
     #[serde(default)]
     pub skipped: u64,
+    /// Exported messages that consumers would receive twice after the advised repair. Only the
+    /// page fills this in.
+    #[serde(default)]
+    pub saved_by_repair: SavedByRepair,
+}
+
+/// How many of the lost messages in an export the advised repair saves.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum SavedByRepair {
+    #[default]
+    NoRepair,
+    Messages(u64),
+    /// The repair could not be simulated.
+    Unknown,
 }
 
 impl ExportSummary {

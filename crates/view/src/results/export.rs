@@ -1,7 +1,7 @@
 //! Describes the result of exporting messages.
 
 use storescope_language::{Language, Sentence, keys};
-use storescope_model::broker::salvage::ExportSummary;
+use storescope_model::broker::salvage::{ExportSummary, SavedByRepair};
 use storescope_model::facts;
 
 /// Says how many messages were exported, and what to know before sending them again.
@@ -19,9 +19,15 @@ pub fn sentences(summary: &ExportSummary, language: Language) -> Vec<Sentence> {
         (keys::EXPORTED_REFETCHED, summary.refetched),
         (keys::EXPORTED_COMPRESSED, summary.still_compressed),
     ];
+    let of_repair = match summary.saved_by_repair {
+        SavedByRepair::NoRepair | SavedByRepair::Messages(0) => None,
+        SavedByRepair::Messages(count) => Some((keys::EXPORTED_REPAIR_SAVES_ON_PAGE, count)),
+        SavedByRepair::Unknown => Some((keys::EXPORTED_REPAIR_UNKNOWN_ON_PAGE, 0)),
+    };
     let counts = [(keys::EXPORTED_COUNT, summary.exported)]
         .into_iter()
-        .chain(caveats.into_iter().filter(|(_, count)| *count > 0));
+        .chain(caveats.into_iter().filter(|(_, count)| *count > 0))
+        .chain(of_repair);
     counts
         .map(|(key, count)| language.sentence(key, &facts! { n = count }))
         .collect()

@@ -11,14 +11,12 @@ use crate::store_options::StoreArgs;
 use crate::terminal::queue_note;
 use std::path::PathBuf;
 use std::process::ExitCode;
-use storescope::types::SimulationError;
 use storescope_engine::Analysis;
-use storescope_engine::analysis::export::{ExportedLine, ExportedSet, export_each_once};
+use storescope_engine::analysis::export::{ExportedSet, export_each_once};
 use storescope_language::{Language, keys};
 use storescope_model::Outcome;
 use storescope_model::broker::salvage::ExportSelection;
 use storescope_model::facts;
-use storescope_model::result::advice::AdvisedAction;
 use storescope_view::browse::message_export::ExportRequest;
 use storescope_view::browse::message_filter;
 use storescope_view::results::export;
@@ -118,8 +116,8 @@ fn print_messages(
     let mut written = ExportedSet::default();
     let write = &mut |line: &str| {
         output.write_line(line);
-        if ignores_repair && let Some(message) = ExportedLine::parse(line) {
-            written.insert(&message);
+        if ignores_repair {
+            written.insert_line(line);
         }
     };
     let exported = with_streaming_progress(args, |progress| {
@@ -143,7 +141,7 @@ fn print_messages(
     // The file is completed first, because the search for a repair takes time, and can fail.
     let status = output.finish(attention_status(!summary.is_complete()));
     if ignores_repair && summary.exported > 0 {
-        note_saved_by_repair(args, analysis, written, summary.exported);
+        note_saved_by_repair(args, analysis, written);
     }
     status
 }
@@ -168,48 +166,19 @@ fn selections(
     Ok(export.selections)
 }
 
-/// Says how many of the `exported` messages would arrive twice after the advised repair.
-fn note_saved_by_repair(
-    args: &CommonArgs,
-    analysis: &Analysis,
-    written: ExportedSet,
-    exported: u64,
-) {
-    let (key, facts) = match count_still_lost(analysis, written) {
+/// Says how many of the `written` messages would arrive twice after the advised repair.
+fn note_saved_by_repair(args: &CommonArgs, analysis: &Analysis, written: ExportedSet) {
+    let saved = with_read_progress(|progress| written.count_saved_by_repair(analysis, progress));
+    let (key, facts) = match saved {
         Ok(None) => return,
-        Ok(Some(lost)) if lost >= exported => (keys::EXPORTED_REPAIR_SAVES_NONE, facts! {}),
-        Ok(Some(lost)) => (keys::EXPORTED_REPAIR_SAVES, facts! { n = exported - lost }),
+        Ok(Some(0)) => (keys::EXPORTED_REPAIR_SAVES_NONE, facts! {}),
+        Ok(Some(saved)) => (keys::EXPORTED_REPAIR_SAVES, facts! { n = saved }),
         Err(why) => (
             keys::EXPORTED_REPAIR_UNKNOWN,
             facts! { why = why.to_string() },
         ),
     };
     queue_note(&args.language.plain(key, &facts));
-}
-
-/// Counts the `written` messages that stay lost after the repair, if one is advised.
-fn count_still_lost(
-    analysis: &Analysis,
-    mut written: ExportedSet,
-) -> Result<Option<u64>, SimulationError> {
-    with_read_progress(|progress| {
-        let diagnosis = analysis.diagnosis(progress)?;
-        let has_repair = diagnosis.steps().iter().any(|step| step.repair().is_some());
-        if !has_repair && diagnosis.action() != AdvisedAction::Repair {
-            return Ok(None);
-        }
-        let selection = ExportSelection {
-            only_lost: true,
-            ..ExportSelection::default()
-        };
-        let mut count = 0;
-        let add = &mut |line: &str| {
-            let is_written = ExportedLine::parse(line).is_some_and(|it| written.remove(&it));
-            count += u64::from(is_written);
-        };
-        (analysis.after_repair(progress)?).export(&selection, add, progress)?;
-        Ok(Some(count))
-    })
 }
 
 /// Prints the script that writes the topics back into an empty ZooKeeper.
