@@ -1,5 +1,5 @@
-//! The answers that a check before each startup needs. They cost little more than the simulated
-//! startup, because no plan is searched.
+//! The answers that a check before each startup needs. They come from the same search for losses
+//! as the advice, but no plan is tried.
 
 use super::Analysis;
 use crate::input;

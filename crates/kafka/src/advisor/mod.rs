@@ -111,23 +111,6 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
         Ok(rules.unwrap_or_default())
     }
 
-    fn may_fail_silently(
-        &self,
-        store: &Store,
-        started: &RecoveryResult,
-    ) -> Result<bool, ReadError> {
-        Ok(premises::no_space_finding(store, &started.outcome).is_some())
-    }
-
-    fn may_stop_reader(
-        &self,
-        store: &Store,
-        started: &RecoveryResult,
-        options: &RecoveryOptions,
-    ) -> Result<bool, ReadError> {
-        rehearsal::may_stop_a_group(store, started, options)
-    }
-
     fn release_space(
         &self,
         store: &Store,

@@ -19,7 +19,7 @@ mod route;
 mod transactions;
 
 pub(super) use fetch::{count_blocking_locations, damage_positions, is_decodable};
-pub(super) use groups::{may_stop_a_group, resume_groups};
+pub(super) use groups::resume_groups;
 
 use super::analysis::consumer::{LoadedBroker, ServedPartition};
 use storescope_bytes::store::{ReadError, Store};

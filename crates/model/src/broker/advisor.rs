@@ -56,38 +56,6 @@ pub trait StartupImpactAnalyzer {
         Ok(DestructionRules::default())
     }
 
-    /// Returns true if a file that startup does not compare with the log points past the log's end.
-    /// This must be fast, and may err towards true: [`Self::impact`] then finds out.
-    fn may_lack_log_end(
-        &self,
-        _store: &Store,
-        _started: &RecoveryResult,
-        _options: &RecoveryOptions,
-    ) -> Result<bool, ReadError> {
-        Ok(false)
-    }
-
-    /// Returns true if the broker may hide messages or run out of space, although the simulated
-    /// startup has no finding about that. Like [`Self::may_lack_log_end`], this must be fast.
-    fn may_fail_silently(
-        &self,
-        _store: &Store,
-        _started: &RecoveryResult,
-    ) -> Result<bool, ReadError> {
-        Ok(false)
-    }
-
-    /// Returns true if the rehearsal of the first minute finds a reader that stops, as far as it
-    /// can without a search of the log.
-    fn may_stop_reader(
-        &self,
-        _store: &Store,
-        _started: &RecoveryResult,
-        _options: &RecoveryOptions,
-    ) -> Result<bool, ReadError> {
-        Ok(false)
-    }
-
     /// Returns true if `repair` gives up what another repair may save. It is then left out of each
     /// combination, and joins it only if the result still needs it.
     fn comes_last(&self, _repair: &Repair) -> bool {

@@ -28,7 +28,7 @@ use super::redelivery::{LostRecords, SkippedMessages};
 use super::rehearsal::{Rehearsal, Stops};
 use super::release::Release;
 use super::startup::metadata::config;
-use super::{consumer_offsets, repairs, timer};
+use super::{repairs, timer};
 use std::collections::{BTreeMap, BTreeSet};
 use storescope_bytes::store::{ReadError, Store, StorePath};
 use storescope_model::broker::advisor::{
@@ -40,7 +40,6 @@ use storescope_model::result::destruction::DestructionRules;
 use storescope_model::result::effects::ReplicationRole;
 use storescope_model::result::losses::{Loss, LossFate};
 use storescope_model::result::plan::Repair;
-use storescope_model::retention::RetentionForecast;
 use storescope_model::{Finding, Progress};
 
 /// The [`StartupImpactAnalyzer`] for RocketMQ stores.
@@ -94,42 +93,8 @@ impl StartupImpactAnalyzer for RocketMqAdvisor {
         })
     }
 
-    fn may_lack_log_end(
-        &self,
-        store: &Store,
-        started: &RecoveryResult,
-        options: &RecoveryOptions,
-    ) -> Result<bool, ReadError> {
-        let is_slave = replication::is_fixed_slave(store, options, &settings_of(store, options));
-        Ok(is_slave && log_end::ends_in_zero(store, started)?
-            || log_end::is_contradicted(store, started)?)
-    }
-
     fn comes_last(&self, repair: &Repair) -> bool {
         repair.id == super::ids::REPAIR_TIMER_RECORDS_CLEARED
-    }
-
-    fn may_stop_reader(
-        &self,
-        store: &Store,
-        started: &RecoveryResult,
-        options: &RecoveryOptions,
-    ) -> Result<bool, ReadError> {
-        let (release, settings) = (simulated_release(started), settings_of(store, options));
-        let Some(rehearsal) = Rehearsal::new(store, started, options, &release, &settings) else {
-            return Ok(false);
-        };
-        Ok(!rehearsal.run_at_queue_ends()?.is_empty()
-            || consumer_offsets::may_lack_routes(store, started, &release)?)
-    }
-
-    fn may_fail_silently(
-        &self,
-        store: &Store,
-        started: &RecoveryResult,
-    ) -> Result<bool, ReadError> {
-        let write_limit = premises::write_limit_finding(store, &RetentionForecast::default());
-        Ok(write_limit.is_some() || queue_gaps::may_lack_entries(started)?)
     }
 
     fn unattended_repairs(&self, plan: &[Repair]) -> Option<Vec<Repair>> {

@@ -106,7 +106,7 @@ fn add_queued_bytes(
 }
 
 /// Returns true if the blank record that ends a full file starts at `position`.
-pub(super) fn has_blank_at(file: &dyn ReadAt, position: u64) -> Result<bool, ReadError> {
+fn has_blank_at(file: &dyn ReadAt, position: u64) -> Result<bool, ReadError> {
     let mut bytes = [0; 8];
     let left = file.size().saturating_sub(position);
     if left < 8 {

@@ -51,7 +51,6 @@ pub use duplicates::delivered_twice;
 pub(crate) use past_end::{find_unread_messages, unread_messages_note};
 use retention::UnreadMessageRetention;
 pub(crate) use retention::count_unread;
-pub(crate) use routes::may_lack_routes;
 use std::collections::BTreeSet;
 use storescope_bytes::store::{ReadError, Store, StorePath};
 use storescope_model::broker::{RecoveryOptions, RecoveryResult};

@@ -7,12 +7,9 @@ use crate::contents::running::RunningBroker;
 use crate::format::{layout, message};
 use crate::ids;
 use crate::records::Record;
-use crate::release::Release;
-use crate::startup::metadata::config;
 use std::collections::{BTreeMap, BTreeSet};
 use storescope_bytes::decode::num::pos_of;
 use storescope_bytes::store::{ReadError, Store, StorePath};
-use storescope_model::broker::RecoveryResult;
 use storescope_model::contents::consumer_offsets::QueueEnds;
 use storescope_model::facts;
 use storescope_model::finding_collector::FindingCollector;
@@ -79,29 +76,6 @@ fn unconfigured_topics<'q>(
         }
     }
     topics
-}
-
-/// Returns true if the metadata has lost changes, or lacks a group or a topic that has messages.
-/// That can also be history, which only the full analysis tells.
-pub(crate) fn may_lack_routes(
-    store: &Store,
-    started: &RecoveryResult,
-    release: &Release,
-) -> Result<bool, ReadError> {
-    let Some(running) = RunningBroker::new(started, release).filter(|_| layout::has_config(store))
-    else {
-        return Ok(false);
-    };
-    let files = config::load(store, release.known)?;
-    let tables = ConfigTables::of(&files, release);
-    let is_unrouted = |topic: &str| !is_built_in_topic(topic) && !tables.topics.contains_key(topic);
-    let mut unrouted = running.queues().filter(|queue| is_unrouted(&queue.topic));
-    Ok(files.iter().any(|file| file.damaged_log.is_some())
-        || tables.groups.is_empty() && !tables.positions.is_empty()
-        || unrouted.any(|queue| {
-            let ends = running.offset_range(&queue.topic, queue.id);
-            ends.min_offset < ends.max_offset
-        }))
 }
 
 /// Reports the groups that have committed offsets, if their table is lost and the broker does not

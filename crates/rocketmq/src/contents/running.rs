@@ -183,19 +183,6 @@ impl<'r> RunningBroker<'r> {
         queue.map_or_else(LogEnds::default, offset_range_of)
     }
 
-    /// Returns the queue offsets of the first and the last entry in a queue's last file.
-    pub fn ends_of_last_file(&self, key: &QueueKey) -> BTreeSet<i64> {
-        let queue = self.queue(&key.topic, key.id);
-        let last_file = queue.and_then(|queue| queue.files.files.last());
-        let written = last_file.filter(|file| file.wrote >= UNIT);
-        let positions = written.into_iter().flat_map(|file| {
-            [0, file.wrote.saturating_sub(UNIT)].map(|at| file.from.saturating_add(at.into()))
-        });
-        positions
-            .filter_map(|at| at.checked_div(UNIT.into()))
-            .collect()
-    }
-
     /// Passes the record that `pointer` leads to to `read`. Returns `None` if there is none.
     pub fn with_record<T>(
         &self,

@@ -67,10 +67,6 @@ pub(crate) struct Stops {
 }
 
 impl Stops {
-    pub fn is_empty(&self) -> bool {
-        self.entries == 0 && self.findings.is_empty()
-    }
-
     /// States the plain fact that consumers stop, for a store in which nothing explains why.
     pub fn consumers_finding(&self) -> Option<Finding> {
         let (queue, offset) = self.first_entries.first_key_value()?;
@@ -153,23 +149,5 @@ impl<'r> Rehearsal<'r> {
         stops.findings.extend(self.stalled_level(&delayed)?);
         self.walk_timer(&timed, refills_log, &mut stops)?;
         Ok(stops)
-    }
-
-    /// Like [`Self::run`], without a search of the log. It follows only the entries that recovery
-    /// does not check, at both ends of each queue's last file, if they point to no bytes.
-    pub fn run_at_queue_ends(&self) -> Result<Stops, ReadError> {
-        let mut unverified = Vec::new();
-        for queue in self.running.queues() {
-            for number in self.running.ends_of_last_file(queue) {
-                let entry = self.running.unit(&queue.topic, queue.id, number)?;
-                if entry.is_some_and(|entry| Target::unread(&self.running, entry).is_some()) {
-                    unverified.push(UnverifiedEntries {
-                        queue: queue.clone(),
-                        numbers: number..number.saturating_add(1),
-                    });
-                }
-            }
-        }
-        self.run(&unverified)
     }
 }

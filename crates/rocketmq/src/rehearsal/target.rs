@@ -41,7 +41,7 @@ impl Target {
     }
 
     /// Returns the target of a pointer to no bytes, which is known without a read.
-    pub fn unread(running: &RunningBroker<'_>, pointer: Unit) -> Option<Self> {
+    fn unread(running: &RunningBroker<'_>, pointer: Unit) -> Option<Self> {
         if pointer == Unit::BLANK {
             Some(Self::Absent)
         } else if pointer.size <= 0 {
