@@ -7,7 +7,7 @@ use crate::format::transaction_record::{
     TransactionRecord, TransactionStatus, decode_transaction_record, decode_transactional_id,
 };
 use crate::survey::intact_batches::for_each_intact_record;
-use crate::survey::memo::FileMemo;
+use crate::survey::memo::ResultsByFiles;
 use crate::topics;
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
@@ -123,7 +123,7 @@ impl<'s> TransactionCoordinatorLog<'s> {
                 path.as_str().starts_with(topic) && path.name().ends_with(layout::LOG)
             });
             let segments = segments.map(|(_, file)| file);
-            let memo = store.memo.get::<FileMemo<(), Contents>>();
+            let memo = store.memo.get::<ResultsByFiles<(), Contents>>();
             memo.get_or_compute(&StorePath::new(topic), (), segments, || {
                 read_contents(store)
             })

@@ -12,7 +12,7 @@ use crate::release::GroupCoordinatorBehavior;
 use crate::startup::batches::{BatchReader, LocatedBatchHeader, exception_for_record_error};
 use crate::startup::{BrokerException, StartupContext};
 use crate::survey::intact_batches::for_each_intact_batch;
-use crate::survey::memo::FileMemo;
+use crate::survey::memo::ResultsByFiles;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 use storescope_bytes::store::{ReadError, Store, StorePath};
@@ -216,7 +216,7 @@ pub(super) fn replay_intact_batches(
         .filter(|(path, _)| path.name().ends_with(layout::LOG));
     let memo = store
         .memo
-        .get::<FileMemo<GroupCoordinatorBehavior, CoordinatorState>>();
+        .get::<ResultsByFiles<GroupCoordinatorBehavior, CoordinatorState>>();
     memo.get_or_compute(dir, behavior, segments.map(|(_, file)| file), || {
         let mut groups = CoordinatorState::new(behavior);
         for_each_intact_batch(store, dir, &mut |batches, intact| {

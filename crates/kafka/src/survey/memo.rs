@@ -8,9 +8,9 @@ use storescope_bytes::store::same_bytes::origin_of;
 use storescope_bytes::store::{ReadAt, ReadError, StorePath};
 
 /// The results of type `T` for a store and its edited copies. `V` is whatever else they depend on.
-pub(crate) struct FileMemo<V, T>(RefCell<BTreeMap<StorePath, Vec<Entry<V, T>>>>);
+pub(crate) struct ResultsByFiles<V, T>(RefCell<BTreeMap<StorePath, Vec<Entry<V, T>>>>);
 
-impl<V, T> Default for FileMemo<V, T> {
+impl<V, T> Default for ResultsByFiles<V, T> {
     fn default() -> Self {
         Self(RefCell::default())
     }
@@ -23,7 +23,7 @@ struct Entry<V, T> {
     value: Rc<T>,
 }
 
-impl<V: PartialEq, T> FileMemo<V, T> {
+impl<V: PartialEq, T> ResultsByFiles<V, T> {
     /// Returns what `compute` gives for `files`, which `name` stands for.
     pub fn get_or_compute<'f>(
         &self,

@@ -1,7 +1,7 @@
 //! Lists the segment files of a partition, and surveys each on first use.
 
 use super::indexes::IndexFiles;
-use super::memo::FileMemo;
+use super::memo::ResultsByFiles;
 use super::runs::{IntactBatch, SegmentSurvey, Surveyor, intact_batch_at};
 use crate::format::layout;
 use crate::release::SegmentReadMode;
@@ -12,7 +12,7 @@ use std::rc::Rc;
 use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
 
 /// The surveys, by read mode and by which indexes exist.
-type Surveys = FileMemo<(SegmentReadMode, [bool; 2]), SegmentSurvey>;
+type Surveys = ResultsByFiles<(SegmentReadMode, [bool; 2]), SegmentSurvey>;
 
 /// A segment file as a store has it, before any startup.
 pub(crate) struct InputSegment {
