@@ -240,14 +240,17 @@ fn find_ancestor(place: &Path, is_such: impl Fn(&Path) -> bool) -> Option<PathBu
     above.find(|folder| is_such(folder))
 }
 
+/// Every ancestor is tested, up to `/`, so this must not list `/proc` or each mounted disk. Only
+/// partitions and DLedger nodes are recognised by their contents, and their names have a hyphen.
 fn is_store(folder: &Path) -> bool {
-    input::SUPPORTED.is_store(&disk::list_two_levels_of_names(folder), &StorePath::new(""))
+    let outline = disk::list_two_levels_of_names(folder, |name| name.contains('-'));
+    input::SUPPORTED.is_store(&outline, &StorePath::new(""))
 }
 
 /// Returns true if every entry of `folder` is named by a 20-digit offset, as in a RocketMQ commit
 /// log or consume queue folder. Such a folder may be on a separate disk, outside its store.
 fn is_log_or_queue_folder(folder: &Path) -> bool {
-    let outline = disk::list_two_levels_of_names(folder);
+    let outline = disk::list_two_levels_of_names(folder, |_| false);
     let entries = outline.list(&StorePath::new("")).unwrap_or_default();
     let is_position = |name: &str| name.len() == 20 && name.bytes().all(|c| c.is_ascii_digit());
     !entries.is_empty() && entries.iter().all(|entry| is_position(&entry.name))

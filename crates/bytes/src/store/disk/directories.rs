@@ -73,7 +73,7 @@ pub fn open_directories(
 /// Lists the names in a directory two levels deep, like [`list_two_levels_of_names`]. Only the
 /// files at its top can be read.
 pub fn open_top_level(directory: &Path) -> io::Result<Store> {
-    let mut store = list_two_levels_of_names(directory);
+    let mut store = list_two_levels_of_names(directory, |_| true);
     let handles = Arc::default();
     for entry in fs::read_dir(directory)? {
         let host_path = entry?.path();

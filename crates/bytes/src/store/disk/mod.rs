@@ -198,19 +198,23 @@ fn record_unlisted(store: &mut Store, inner: StorePath, path: &Path, error: &io:
     store.note_unlisted(inner, why);
 }
 
-/// Lists only the names in a folder, two levels deep. All files appear empty.
-pub fn list_two_levels_of_names(root: &Path) -> Store {
+/// Lists only the names in a folder, and in those of its subfolders that it `enters` by their
+/// names. All files appear empty.
+pub fn list_two_levels_of_names(root: &Path, enters: impl Fn(&str) -> bool) -> Store {
     let mut store = Store::new("");
-    let entries = WalkDir::new(root)
-        .min_depth(1)
-        .max_depth(2)
-        .follow_links(true);
-    for entry in entries.into_iter().flatten() {
-        let inner = to_store_path(root, entry.path());
-        if entry.file_type().is_dir() {
+    let mut pending = vec![root.to_owned()];
+    while let Some(folder) = pending.pop() {
+        for entry in fs::read_dir(&folder).into_iter().flatten().flatten() {
+            let (path, kind) = (entry.path(), entry.file_type());
+            let inner = to_store_path(root, &path);
+            if !kind.is_ok_and(|kind| kind.is_dir() || kind.is_symlink() && path.is_dir()) {
+                store.insert(inner, Rc::new(Vec::new()));
+                continue;
+            }
+            if folder == root && enters(inner.name()) {
+                pending.push(path);
+            }
             store.insert_dir(inner);
-        } else {
-            store.insert(inner, Rc::new(Vec::new()));
         }
     }
     store
