@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use storescope_language::numbers;
 use storescope_model::broker::RecoveryOptions;
+use storescope_model::broker::salvage::SavedByRepair;
 use storescope_model::contents::rows::{MessageRow, RowContent, TextPrefix};
 use storescope_model::result::losses::{Loss, LossCount};
 use storescope_view::browse::filter_terms::format_term;
@@ -283,4 +284,27 @@ fn the_export_of_a_step_leaves_out_an_earlier_one() {
     let mut expected = json_lines(&store.run("export"));
     expected.retain(|line| !lost.contains(line));
     assert!(!rest.is_empty() && rest == expected);
+}
+
+#[test]
+fn an_export_before_the_repair_counts_the_messages_that_the_repair_saves() {
+    let store = incident("kafka-page-zeroed");
+    let mut lists = Lists::of(&store);
+    let [before, after] = [false, true].map(|is_after_repair| {
+        let request = ExportRequest {
+            only_lost: true,
+            is_after_repair,
+            ..ExportRequest::default()
+        };
+        let export = request.parse(lists.fields).unwrap().0;
+        let earlier = Vec::new();
+        match lists.ask(Question::Messages { export, earlier }).0 {
+            Answer::Messages(Ok((_, summary))) => summary,
+            other => panic!("{other:?}"),
+        }
+    });
+    let saved = before.exported - after.exported;
+    assert!(saved > 0);
+    assert_eq!(before.saved_by_repair, SavedByRepair::Messages(saved));
+    assert_eq!(after.saved_by_repair, SavedByRepair::NoRepair);
 }
