@@ -127,3 +127,16 @@ fn a_torn_tail_is_not_blamed_for_records_that_the_metadata_keeps_from_consumers(
     let lost = Vec::from_iter(problems.filter_map(|it| it["lost"]["asItIs"].as_u64()));
     assert_eq!(lost[..2], [8327, 9], "{answer}");
 }
+
+#[test]
+fn the_records_that_a_repair_brings_back_are_kept_from_retention() {
+    let mut store = operation("kafka-reformatted", "");
+    let time = store.options.iter().position(|it| it == "--at").unwrap() + 1;
+    store.options[time] = "2027-01-09T10:00Z".to_owned();
+    let steps = [
+        "Repair the store",
+        "log.retention.ms=-1",
+        "Start the broker",
+    ];
+    assert_order(&store, &steps);
+}

@@ -21,7 +21,8 @@ pub(super) fn is_intended<'e>(finding: &Finding, edits: impl Iterator<Item = &'e
             || place.file.below(path).is_some()
             || path.below(&place.file).is_some()
     };
-    finding.has_cure(Cure::Precaution) && edited.any(explains)
+    // Retention can delete the very records that the repair has saved.
+    finding.has_cure(Cure::Precaution) && !finding.is_about_expiry() && edited.any(explains)
 }
 
 /// Removes from the analysis of a repaired store the problems that only describe its `edits`.
