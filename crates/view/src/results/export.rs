@@ -21,8 +21,8 @@ pub fn sentences(summary: &ExportSummary, language: Language) -> Vec<Sentence> {
     ];
     let of_repair = match summary.saved_by_repair {
         SavedByRepair::NoRepair | SavedByRepair::Messages(0) => None,
-        SavedByRepair::Messages(count) => Some((keys::EXPORTED_REPAIR_SAVES_ON_PAGE, count)),
-        SavedByRepair::Unknown => Some((keys::EXPORTED_REPAIR_UNKNOWN_ON_PAGE, 0)),
+        SavedByRepair::Messages(count) => Some((keys::EXPORTED_REPAIR_SAVES, count)),
+        SavedByRepair::Unknown => Some((keys::EXPORTED_REPAIR_UNKNOWN, 0)),
     };
     let counts = [(keys::EXPORTED_COUNT, summary.exported)]
         .into_iter()
