@@ -208,3 +208,20 @@ fn an_empty_rocketmq_is_normal_only_if_it_never_had_messages() {
     let log = run("", 900) + &run("", 0) + &empty;
     assert_eq!(alarms(&explain(log)), ["restarted-empty"]);
 }
+
+#[test]
+fn the_events_that_a_stopping_controller_rejects_are_no_errors() {
+    let line = |text| {
+        format!("[2027-01-08 13:00:06,773] {text} (org.apache.kafka.controller.QuorumController)\n")
+    };
+    let stop =
+        line("INFO [Controller 1] QuorumController#beginShutdown: shutting down event queue.");
+    let rejected = line(
+        "ERROR [Controller 1] writeNoOpRecord: unable to start processing because of RejectedExecutionException.",
+    );
+    let late = line(
+        "ERROR [Controller 1] maybeBalancePartitionLeaders: unable to start processing because of TimeoutException.",
+    );
+    assert!(alarms(&explain(format!("{stop}{rejected}{late}"))).is_empty());
+    assert!(!alarms(&explain(late)).is_empty());
+}

@@ -91,3 +91,33 @@ Caused by: java.lang.IllegalStateException: the queue is busy
     assert_eq!(alarms(&answer), ["unknown"]);
     assert_eq!(answer["events"][0]["component"], "kafka.server.Inner.call");
 }
+
+#[test]
+fn a_level_that_is_too_old_is_told_from_one_that_is_too_new() {
+    let advises_upgrade_of_level = |level| {
+        let answer = explain(format!(
+            "[2027-01-02 14:54:49,462] ERROR Exiting Kafka due to fatal exception (kafka.Kafka$)\n\
+             java.lang.IllegalArgumentException: No MetadataVersion with feature level {level}. Valid feature levels are from 7 to 26."
+        ));
+        assert_eq!(alarms(&answer), ["k-metadata-version"]);
+        answer["events"][0]["cure"]
+            .to_string()
+            .contains("kafka-features.sh upgrade")
+    };
+    assert!(advises_upgrade_of_level(4) && !advises_upgrade_of_level(27));
+}
+
+#[test]
+fn a_failed_move_between_disks_is_not_blamed_on_other_nodes() {
+    for reason in [
+        "Offset mismatch for the future replica orders-3: fetched offset = 1200",
+        "It is full",
+    ] {
+        let answer = explain(format!(
+            "[2027-01-08 10:00:01,000] ERROR [ReplicaAlterLogDirsThread-0]: Unexpected error occurred while processing data for partition orders-3 at offset 1200 (kafka.server.ReplicaAlterLogDirsThread)\n\
+             java.lang.IllegalStateException: {reason}"
+        ));
+        let cure = answer["events"][0]["cure"].to_string();
+        assert!(cure.contains("kafka-log-dirs.sh"), "{cure}");
+    }
+}

@@ -10,6 +10,10 @@ pub(super) const CONDITIONS: &[(&str, Condition)] = &[
         let leader = line.number("leader");
         leader.is_some() && leader == line.number("last")
     }),
+    ("level-too-old", |line| {
+        let levels = line.number("level").zip(line.number("from"));
+        levels.is_some_and(|(level, lowest)| level < lowest)
+    }),
     ("moves-back", |line| moves_back(line) == Some(true)),
     ("moves-forward", |line| moves_back(line) == Some(false)),
     ("no-info-lines", |line| !line.has_info_lines),
