@@ -66,9 +66,10 @@ impl Grounds<'_> {
             || !basis.has_replicas() && questions.iter().any(Question::is_about_backup);
         let compares = role.is_decisive && role.id != node_roles::REPLICATED;
         let of_crash = match role.id.as_str() {
-            node_roles::COPIES | node_roles::SYNC_MASTER | node_roles::PARTLY_IN_SYNC => {
-                Assumption::HostStayedUp
-            }
+            node_roles::COPIES
+            | node_roles::SYNC_MASTER
+            | node_roles::SYNC_MASTER_ALONE
+            | node_roles::PARTLY_IN_SYNC => Assumption::HostStayedUp,
             _ => Assumption::OtherNodesRun,
         };
         let premises = [

@@ -204,6 +204,10 @@ impl broker::StoreDetector for Kafka {
             .next()
     }
 
+    fn cluster_id_in_server_log<'l>(&self, log: &'l str) -> Option<&'l str> {
+        open::host::logged_cluster_id(log)
+    }
+
     fn known_log_lines(&self) -> Option<storescope_model::server_log::LogCatalog> {
         known_lines::catalog()
     }

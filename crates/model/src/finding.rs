@@ -336,6 +336,12 @@ impl Finding {
         )
     }
 
+    /// Creates the finding that the broker will not serve the files unless `key` has `value`.
+    pub fn needed_setting(key: &'static str, value: &'static str) -> Self {
+        let facts = facts! { key = key, value = value };
+        Self::new(ids::CONF_LACKS_FORMAT, Severity::Warning, None, facts)
+    }
+
     /// Notes that the finding exists only because a space follows the value of the setting `key`.
     /// The settings file then seems to have the right value.
     pub fn caused_by_space(mut self, key: Option<&'static str>) -> Self {

@@ -131,3 +131,16 @@ fn a_printed_setting_is_never_a_failure() {
         assert_eq!(answer["events"], serde_json::json!([]), "{log}");
     }
 }
+
+#[test]
+fn a_logged_failure_on_metadata_is_over_once_the_files_load() {
+    Host::new("rocketmq-failure-already-repaired").assert_action("", "start");
+}
+
+#[test]
+fn a_lost_identity_gets_the_cluster_id_from_the_log() {
+    let host = Host::new("kafka-meta-properties-lost");
+    let output = host.run_words(&["recover", "."]);
+    let text = super::assert_says(output, 2, "version=1, node.id=1 and cluster.id");
+    assert!(text.contains("cluster.id=q1Sh-9_ISia_zwGINzRvyQ"), "{text}");
+}

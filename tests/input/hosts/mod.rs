@@ -5,6 +5,7 @@ mod directories;
 mod disks;
 mod logs;
 mod recorded;
+mod settings;
 mod shared_log_folder;
 
 use crate::support::program::{exit_status, program};

@@ -201,6 +201,8 @@ pub struct Store {
     pub has_loose_queues: bool,
     /// The version that the broker's own log names, if the log was provided.
     pub logged_version: Option<String>,
+    /// The ID of the cluster that the same log names.
+    pub logged_cluster_id: Option<String>,
     /// The mount point of the disk whose usage was measured.
     pub mount_point: Option<String>,
     /// The folders of the input that are on other disks than that one.

@@ -295,6 +295,7 @@ impl<'b> BrokerList<'b> {
             Some((log, ending))
         })?;
         opened.store.logged_version = broker.version_in_server_log(&log).map(str::to_owned);
+        opened.store.logged_cluster_id = broker.cluster_id_in_server_log(&log).map(str::to_owned);
         if let Some(salvager) = broker.salvager() {
             opened.findings.extend(salvager.logged_truncations(&log));
         }

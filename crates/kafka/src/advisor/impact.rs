@@ -9,7 +9,7 @@ use super::{
     partitions_with_filler, premises, scan_losses,
 };
 use crate::analysis::consumer::{LoadedBroker, ServedPartition};
-use crate::analysis::{metadata, retention};
+use crate::analysis::{metadata, retention, tiered};
 use crate::{ids, rehearsal, repairs};
 use std::collections::{BTreeMap, BTreeSet};
 use storescope_bytes::decode::num::u64_of;
@@ -96,6 +96,7 @@ pub(super) fn assess_impact(
         .chain(scan.hidden_remote)
         .chain(of_known_topics)
         .chain(premises::no_space_finding(trial.edited, outcome))
+        .chain(tiered::disabled_tiering_finding(loaded, options))
         .chain(forgotten_topics_finding(trial, loaded))
         .chain(scan.problems.lost_commits.finding())
         .chain(segments.into_findings())

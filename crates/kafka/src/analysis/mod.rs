@@ -513,7 +513,8 @@ fn input_findings(broker: &StartupContext<'_>, inputs: &StartupInputs<'_>) -> Ve
     findings.extend(preflight::stored_node_id_note(store, options));
     findings.extend(preflight::hidden_setting_finding(options));
     let identity = open::ids::finding(store, options);
-    findings.extend(identity.map(|finding| preflight::with_voter_ids(finding, options, image)));
+    findings
+        .extend(identity.map(|finding| preflight::with_known_ids(finding, store, options, image)));
     findings.extend(open::cluster::foreign_metadata_directory_finding(store));
     findings.extend(image.and_then(|image| metadata::unsupported_version_finding(image, release)));
     findings

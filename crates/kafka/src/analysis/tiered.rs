@@ -21,6 +21,7 @@ use std::ops::Range;
 use storescope_bytes::decode::num::{long_of, u64_of};
 use storescope_bytes::store::overlay::Overlay;
 use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_model::broker::RecoveryOptions;
 use storescope_model::facts;
 use storescope_model::result::destruction::{Deletion, Destruction};
 use storescope_model::result::effects::ReplicationRole;
@@ -68,6 +69,21 @@ fn partly_remote(loaded: &LoadedBroker) -> impl Iterator<Item = (&ServedPartitio
     let logs = loaded.partitions.iter();
     let served = logs.filter(|log| !log.is_stray && log.name.mark == DirSuffix::None);
     served.filter_map(|log| Some((log, log.remote_start?)))
+}
+
+/// Reports settings that switch tiered storage off, although a partition begins in remote storage.
+/// The broker would serve only its local segments (`UnifiedLog#isRemoteLogEnabled`).
+pub(crate) fn disabled_tiering_finding(
+    loaded: &LoadedBroker,
+    options: &RecoveryOptions,
+) -> Option<Finding> {
+    const KEY: &str = "remote.log.storage.system.enable";
+    let is_disabled = match options.settings.get(KEY) {
+        Some(value) => value.trim().eq_ignore_ascii_case("false"),
+        None => options.file_settings.is_some(),
+    };
+    (is_disabled && partly_remote(loaded).next().is_some())
+        .then(|| Finding::needed_setting(KEY, "true"))
 }
 
 /// The remote records of a partition whose leader epochs are lost.

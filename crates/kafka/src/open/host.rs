@@ -82,3 +82,23 @@ pub(crate) fn is_log_of_other_node(log: &str, store: &Store) -> bool {
     let ids = logged.map(i64::from).zip(read_node_id(store));
     ids.is_some_and(|(logged, stored)| logged != stored)
 }
+
+/// Returns the cluster ID with which a KRaft controller or broker has last started.
+pub(crate) fn logged_cluster_id(log: &str) -> Option<&str> {
+    let (_, id) = [
+        ("QuorumController with clusterId ", "."),
+        (" in cluster ", " is now STARTING"),
+    ]
+    .into_iter()
+    .filter_map(|(before, after)| {
+        log.rmatch_indices(before).find_map(|(at, _)| {
+            let rest = log.get(at..)?.strip_prefix(before)?;
+            let id = rest.split(['.', ' ', '\n']).next()?;
+            rest.strip_prefix(id)?
+                .starts_with(after)
+                .then_some((at, id))
+        })
+    })
+    .max()?;
+    Some(id)
+}

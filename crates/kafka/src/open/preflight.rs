@@ -193,27 +193,36 @@ pub(crate) fn changed_directory_id_finding(store: &Store, image: &ClusterImage) 
     })
 }
 
-/// Adds the ids of a voter of a dynamic quorum to the finding that its `meta.properties` is missing
-/// or invalid. The quorum knows a voter by both, and formatting draws another `directory.id`.
-pub(crate) fn with_voter_ids(
+/// Adds the lines of `meta.properties` that other files show to the finding that it is missing or
+/// invalid. A dynamic quorum knows a voter by its `directory.id` too, and formatting draws another.
+pub(crate) fn with_known_ids(
     mut finding: Finding,
+    store: &Store,
     options: &RecoveryOptions,
     image: Option<&ClusterImage>,
 ) -> Finding {
+    if ![ids::K_IDS_MISSING, ids::K_IDS_UNREADABLE].contains(&finding.id.as_str()) {
+        return finding;
+    }
+    let configured = NODE_ID_SETTINGS
+        .iter()
+        .find_map(|key| numeric_setting(options, key));
     let voter = image.and_then(|image| {
-        let configured = NODE_ID_SETTINGS
-            .iter()
-            .find_map(|key| numeric_setting(options, key));
         let only_voter = image.voters.first().filter(|_| image.voters.len() == 1);
         let node = configured.or(only_voter.copied())?;
         Some((node, image.voter_directories.get(&node)?))
     });
-    if let Some((node, directory)) = voter
-        && [ids::K_IDS_MISSING, ids::K_IDS_UNREADABLE].contains(&finding.id.as_str())
-    {
-        let facts = facts! { voter = node, directory = Fact::text(directory) };
-        finding.facts.extend(facts);
-    }
+    let cluster = store.logged_cluster_id.as_deref().map(Fact::text);
+    let facts = match (voter, configured, cluster) {
+        (Some((node, directory)), _, cluster) => {
+            let mut facts = facts! { voter = node, directory = Fact::text(directory) };
+            facts.extend(cluster.map(|cluster| ("cluster".into(), cluster)));
+            facts
+        }
+        (None, Some(node), Some(cluster)) => facts! { node = node, cluster = cluster },
+        _ => facts! {},
+    };
+    finding.facts.extend(facts);
     finding
 }
 

@@ -182,8 +182,6 @@ findings! {
         pub K_NOT_MIGRATED = "k-not-migrated",
         pub K_DIRECTORY_UNLISTED = "k-directory-unlisted" in Identity,
         pub CONF_LACKS_LOG_ROOTS = "conf-lacks-log-roots",
-    }
-    [NextStartup, Unserved, Guessed, Configure] {
         pub CONF_LACKS_FORMAT = "conf-lacks-format",
     }
     [NextStartup, Unserved, Measured, Restore] {

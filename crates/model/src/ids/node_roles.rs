@@ -11,4 +11,5 @@ pub const PARTLY_IN_SYNC: &str = "role.partly-in-sync";
 pub const REPLICATED: &str = "role.replicated";
 pub const SLAVE: &str = "role.slave";
 pub const SYNC_MASTER: &str = "role.sync-master";
+pub const SYNC_MASTER_ALONE: &str = "role.sync-master-alone";
 pub const UNKNOWN: &str = "role.unknown";

@@ -236,9 +236,15 @@ impl<'s> ImpactAnalysis<'s> {
     /// Counts the side effects, and collects the notes and the findings of the plan.
     pub fn into_impact(self) -> Result<StartupImpact, ReadError> {
         let effects = self.count_side_effects()?;
-        let write_limit = premises::write_limit_finding(self.startup.edited, &self.retention);
-        let unset = unset_format_finding(self.startup.asked, &self.settings)
-            .or_else(|| unset_size_finding(self.startup.asked, &self.settings, &self.release));
+        let (store, options) = (self.startup.edited, self.startup.asked);
+        let settings = Settings {
+            release: self.release.known,
+            ..self.settings.clone()
+        };
+        let write_limit = premises::write_limit_finding(store, &settings, &self.retention);
+        let unset = unset_format_finding(options, &settings)
+            .or_else(|| premises::other_database_finding(store, options, &settings, &self.release))
+            .or_else(|| unset_size_finding(options, &settings, &self.release));
         let absent_config = parts::absent_config_finding(self.startup.edited)
             .filter(|_| !self.startup.asked.has_no_backup);
         let mut findings = Vec::from_iter(self.findings(write_limit.as_ref()).cloned());

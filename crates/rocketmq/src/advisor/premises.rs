@@ -1,13 +1,18 @@
-//! The premises of advice that only RocketMQ's files and settings can settle, and the disk usage
-//! above which the broker refuses messages.
+//! The premises of advice that only RocketMQ's files and settings can settle, and the settings
+//! and the disk usage under which the broker would not serve.
 
 use crate::contents::inspect::settings_of;
-use crate::format::layout;
+use crate::format::{layout, rocksdb_queue};
 use crate::ids;
 use crate::open::{parts, replication};
-use crate::options::{FLUSH_TYPE, SYNC_FLUSH};
+use crate::options::file::{key_in_release, resolve_effective_settings};
+use crate::options::{
+    FLUSH_TYPE, SEPARATE_QUEUE_FOLDER, SINGLE_DATABASE, SYNC_FLUSH, Settings, WARNING_RATIO,
+};
 use crate::records;
-use storescope_bytes::store::Store;
+use crate::release::Release;
+use crate::startup::metadata::config_in_rocksdb::has_shared_database;
+use storescope_bytes::store::{Store, StorePath};
 use storescope_model::broker::advisor::BrokerPremises;
 use storescope_model::broker::{RecoveryOptions, RecoveryResult};
 use storescope_model::effect::Cure;
@@ -17,10 +22,6 @@ use storescope_model::result::effects::ReplicationRole;
 use storescope_model::result::premises::FILES_COMPLETE;
 use storescope_model::retention::RetentionForecast;
 use storescope_model::{Finding, Outcome, Severity};
-
-/// The default of `diskSpaceWarningLevelRatio` in percent, which is also its highest value. Source:
-/// `CleanCommitLogService#isSpaceToDelete`.
-const WRITE_LIMIT_PERCENT: u64 = 90;
 
 pub(super) fn premises(
     store: &Store,
@@ -74,7 +75,11 @@ fn files_premise(store: &Store, outcome: &Outcome) -> Premise {
 }
 
 /// Reports a disk that is still above the write limit after retention has deleted what it can.
-pub(super) fn write_limit_finding(store: &Store, forecast: &RetentionForecast) -> Option<Finding> {
+pub(super) fn write_limit_finding(
+    store: &Store,
+    settings: &Settings,
+    forecast: &RetentionForecast,
+) -> Option<Finding> {
     let disk = store.disk()?;
     let deleted = forecast
         .files
@@ -83,7 +88,55 @@ pub(super) fn write_limit_finding(store: &Store, forecast: &RetentionForecast) -
     let freed = deleted
         .filter_map(|(path, _)| Some(store.get(path)?.size()))
         .sum();
-    let facts = facts! { full = disk.percent(), limit = WRITE_LIMIT_PERCENT };
-    (disk.without(freed).percent() > WRITE_LIMIT_PERCENT)
+    let (enough, limit) = settings.full_disk_thresholds();
+    let (_, usual) = Settings::default().full_disk_thresholds();
+    let mut facts = facts! { full = disk.percent(), limit = limit, enough = enough };
+    facts.extend((limit < usual).then(|| ("key".into(), WARNING_RATIO.into())));
+    (disk.without(freed).percent() > limit)
         .then(|| Finding::new(ids::DISK_WRITE_LIMIT, Severity::Warning, None, facts))
+}
+
+/// Reports a setting that selects another RocksDB database than the store has. The broker would
+/// start without its topics and groups, or exit because of the other queue database.
+///
+/// Source: `RocksDBTopicConfigManager#rocksdbConfigFilePath`, `RocksDBConsumeQueueStore#<init>`.
+pub(super) fn other_database_finding(
+    store: &Store,
+    options: &RecoveryOptions,
+    settings: &Settings,
+    release: &Release,
+) -> Option<Finding> {
+    let effective = resolve_effective_settings(options, settings);
+    let is_known = |key| {
+        key_in_release(key, release).is_some()
+            && (options.file_settings.is_some() || effective.get(key).is_some())
+    };
+    let [in_usual_folder, in_separate_folder] = rocksdb_queue::FOLDERS
+        .map(|folder| store.get(&StorePath::new(folder).join("CURRENT")).is_some());
+    let opens_queues = settings.has_rocksdb_queues() || settings.writes_twice();
+    let needs = [
+        (
+            SEPARATE_QUEUE_FOLDER,
+            true,
+            opens_queues && in_separate_folder,
+        ),
+        (
+            SEPARATE_QUEUE_FOLDER,
+            false,
+            opens_queues && in_usual_folder,
+        ),
+        // In the other direction, the broker migrates the tables.
+        (
+            SINGLE_DATABASE,
+            true,
+            settings.has_rocksdb_queues() && has_shared_database(store),
+        ),
+    ];
+    let (key, value, _) = needs.into_iter().find(|(key, value, is_needed)| {
+        *is_needed && is_known(key) && effective.is_enabled(key) != *value
+    })?;
+    Some(Finding::needed_setting(
+        key,
+        if value { "true" } else { "false" },
+    ))
 }

@@ -4,6 +4,7 @@
 //! | disk usage | the broker deletes |
 //! |---|---|
 //! | above `diskSpaceCleanForciblyRatio` | the oldest commit log file, whatever its age |
+//! | above `diskSpaceWarningLevelRatio` | the same |
 //! | above `diskMaxUsedSpaceRatio` | commit log files that were not modified for `fileReservedTime` |
 //! | lower | those expired files, but only in the hours of `deleteWhen` |
 //!

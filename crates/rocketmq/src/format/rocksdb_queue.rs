@@ -17,7 +17,7 @@ use storescope_bytes::decode::num::usize_of;
 pub const UNITS: &str = "default";
 /// The column family of the minimum and maximum offsets.
 pub const OFFSETS: &str = "offset";
-/// The possible directories of the database. The second is used since 5.4 with
+/// The possible directories of the database. The second is used since 5.5 with
 /// `useSeparateStorePathForRocksdbCQ`.
 pub const FOLDERS: [&str; 2] = ["consumequeue", "consumequeue_rocksdb"];
 /// The pseudo-topic under which the last dispatched offset is stored

@@ -1,7 +1,10 @@
 //! Reads from the settings and the files whether a node has other replicas.
 
+use super::detect_version::detect_version;
 use crate::format::layout;
-use crate::options::{Settings, file};
+use crate::options::{IN_SYNC_REPLICAS, Settings, file};
+use crate::release::Release;
+use storescope_bytes::decode::java;
 use storescope_bytes::store::Store;
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::facts;
@@ -51,7 +54,10 @@ pub(crate) fn role_and_premise(
     } else {
         match configured_role {
             Some("SLAVE") => (ReplicationRole::Follower, Read, node_roles::SLAVE),
-            Some("SYNC_MASTER") => (ReplicationRole::Source, Read, node_roles::SYNC_MASTER),
+            Some("SYNC_MASTER") if waits_for_slave(store, options, settings) => {
+                (ReplicationRole::Source, Read, node_roles::SYNC_MASTER)
+            }
+            Some("SYNC_MASTER") => (ReplicationRole::Source, Read, node_roles::SYNC_MASTER_ALONE),
             _ if options.replicas.is_some() => (ReplicationRole::Source, Given, node_roles::COPIES),
             // The default role, ASYNC_MASTER, is used both with and without slaves, so it does not
             // show whether replicas exist.
@@ -60,6 +66,24 @@ pub(crate) fn role_and_premise(
     };
     let facts = facts! { n = u64::from(options.replicas.unwrap_or(0)) };
     (role, Premise::with_facts(premise_state, text_id, facts))
+}
+
+/// Returns true for a master that acknowledges a message only once a slave has it. Since 5.0, the
+/// role alone does not make it wait (`CommitLog#handleHA`).
+pub(crate) fn waits_for_slave(
+    store: &Store,
+    options: &RecoveryOptions,
+    settings: &Settings,
+) -> bool {
+    let effective = file::resolve_effective_settings(options, settings);
+    if effective.get("brokerRole") != Some("SYNC_MASTER") {
+        return false;
+    }
+    let release = Release::choose_or_newest(options.release.as_deref(), store, detect_version);
+    let effective =
+        file::resolve_effective_settings(&file::with_detected_release(options, &release), settings);
+    !release.is_since("5.0.0")
+        || effective.get(IN_SYNC_REPLICAS).and_then(java::parse_int) > Some(1)
 }
 
 /// Returns true for a broker configured as a permanent slave, without DLedger or a controller to

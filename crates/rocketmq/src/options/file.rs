@@ -7,9 +7,10 @@
 //! (4.4 to 5.5).
 
 use super::{
-    COMPACTION, CONFIG_VERSION, DEFAULT_MAX_MESSAGE_SIZE, EXTENSION_SIZE, FLUSH_TYPE, INVENTORY,
-    LOG_FOLDERS, NAME_SERVERS, PREFERRED_QUEUES, SERVER_SIDE_RESET, Settings, TIMER,
-    TIMER_SKIPS_ERRORS,
+    COMPACTION, CONFIG_VERSION, DEFAULT_MAX_MESSAGE_SIZE, EXTENSION_SIZE, FLUSH_TYPE,
+    IN_SYNC_REPLICAS, INVENTORY, LOG_FOLDERS, NAME_SERVERS, PREFERRED_QUEUES,
+    SEPARATE_QUEUE_FOLDER, SERVER_SIDE_RESET, SINGLE_DATABASE, Settings, TIMER, TIMER_SKIPS_ERRORS,
+    WARNING_RATIO,
 };
 use crate::ids;
 use crate::release::Release;
@@ -41,6 +42,10 @@ const SETTINGS_BY_FIRST_VERSION: &[(&str, &[&str])] = &[
     ("5.0.0", &TIMER),
     ("5.0.0", &["storePathEpochFile"]),
     ("5.0.0", &["recheckReputOffsetFromCq", "timerStopEnqueue"]),
+    (
+        "5.0.0",
+        &[IN_SYNC_REPLICAS, WARNING_RATIO, "replicasPerDiskPartition"],
+    ),
     ("5.1.0", &COMPACTION),
     ("5.1.0", &[SERVER_SIDE_RESET]),
     ("5.1.0", &["enableBuildConsumeQueueConcurrently"]),
@@ -65,6 +70,7 @@ const SETTINGS_BY_FIRST_VERSION: &[(&str, &[&str])] = &[
             "combineCQMaxExtraSearchCommitLogFiles",
             "enableAcceleratedRecovery",
             "timerWheelSnapshotFlush",
+            SINGLE_DATABASE,
         ],
     ),
     (
@@ -80,7 +86,11 @@ const SETTINGS_BY_FIRST_VERSION: &[(&str, &[&str])] = &[
     ),
     (
         "5.5.0",
-        &["checkCommitLogOffsetOnRecover", "combineCQUseRocksdbForLmq"],
+        &[
+            "checkCommitLogOffsetOnRecover",
+            "combineCQUseRocksdbForLmq",
+            SEPARATE_QUEUE_FOLDER,
+        ],
     ),
     ("5.5.1", &["rocksdbCQSelectiveDoubleWriteEnable"]),
 ];
@@ -101,7 +111,8 @@ const STRING_SETTINGS: [&str; 13] = [
     NAME_SERVERS,
 ];
 /// The numeric settings that the broker raises to a minimum.
-const CLAMPED_SETTINGS: [&str; 3] = [
+const CLAMPED_SETTINGS: [&str; 4] = [
+    WARNING_RATIO,
     "diskMaxUsedSpaceRatio",
     "diskSpaceCleanForciblyRatio",
     "timerPrecisionMs",
@@ -254,13 +265,7 @@ pub(crate) fn unset_format_finding(options: &RecoveryOptions, used: &Settings) -
     let mut formats = formats.into_iter();
     let (key, value, _) =
         formats.find(|(key, _, is_used)| *is_used && !options.settings.contains_key(*key))?;
-    let facts = facts! { key = key, value = value };
-    Some(Finding::new(
-        ids::CONF_LACKS_FORMAT,
-        Severity::Warning,
-        None,
-        facts,
-    ))
+    Some(Finding::needed_setting(key, value))
 }
 
 /// Reports a file size that is not the default, although the settings file does not set it. The
@@ -505,6 +510,8 @@ fn numeric_setting(settings: &Settings, setting: &str) -> Option<i64> {
         "fileReservedTime" => settings.file_reserved_time.into(),
         "diskMaxUsedSpaceRatio" => settings.disk_max_used_space_ratio.into(),
         "diskSpaceCleanForciblyRatio" => settings.disk_space_clean_forcibly_ratio.into(),
+        WARNING_RATIO => settings.disk_space_warning_level_ratio.into(),
+        IN_SYNC_REPLICAS | "replicasPerDiskPartition" => 1,
         "timerPrecisionMs" => settings.timer.precision_ms,
         "timerRollWindowSlot" => settings.timer.roll_window_slot,
         "mappedFileSizeTimerLog" => settings.timer.mapped_file_size_timer_log.into(),

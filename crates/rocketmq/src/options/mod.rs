@@ -73,6 +73,8 @@ pub struct Settings {
     pub disk_max_used_space_ratio: i32,
     /// Disk usage, in percent, above which files are deleted even if they have not expired.
     pub disk_space_clean_forcibly_ratio: i32,
+    /// Disk usage, in percent, above which the broker also refuses messages.
+    pub disk_space_warning_level_ratio: i32,
     /// Whether files that have not expired may be deleted to free disk space.
     pub clean_file_forcibly_enable: bool,
     pub timer: TimerOptions,
@@ -120,6 +122,13 @@ pub(crate) const TIMER_SKIPS_ERRORS: &str = "timerSkipUnknownError";
 /// The setting with which the broker itself resets committed offsets. It affects only the commands
 /// in the advice.
 pub(crate) const SERVER_SIDE_RESET: &str = "useServerSideResetOffset";
+/// The number of copies, its own included, for which a `SYNC_MASTER` waits (since 5.0).
+pub(crate) const IN_SYNC_REPLICAS: &str = "inSyncReplicas";
+pub(crate) const WARNING_RATIO: &str = "diskSpaceWarningLevelRatio";
+/// The setting that keeps all metadata tables in one database (since 5.3.4).
+pub(crate) const SINGLE_DATABASE: &str = "useSingleRocksDBForAllConfigs";
+/// The setting that gives the database of the queues a directory of its own (since 5.5).
+pub(crate) const SEPARATE_QUEUE_FOLDER: &str = "useSeparateStorePathForRocksdbCQ";
 
 /// Settings for compacted topics (since 5.1).
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -226,6 +235,7 @@ impl Default for Settings {
             delete_when: "04".to_owned(),
             disk_max_used_space_ratio: 75,
             disk_space_clean_forcibly_ratio: 85,
+            disk_space_warning_level_ratio: 90,
             clean_file_forcibly_enable: true,
             timer: TimerOptions {
                 wheel_enable: true,
@@ -367,17 +377,32 @@ impl Settings {
     /// Returns two disk usage thresholds in percent: above the first, expired files are deleted at
     /// once; above the second, files of any age.
     pub fn disk_usage_thresholds(&self) -> (u64, u64) {
-        let limit = self.disk_max_used_space_ratio.clamp(10, 95);
+        let limit = num::pos_of(self.disk_max_used_space_ratio.clamp(10, 95).into());
+        let (forcibly, _) = self.full_disk_thresholds();
+        let limit = match self.release.policy().cleans_forcibly_alone {
+            true => limit.min(forcibly),
+            false => limit,
+        };
+        match self.clean_file_forcibly_enable {
+            true => (limit, forcibly),
+            false => (limit, u64::MAX),
+        }
+    }
+
+    /// Returns two disk usage thresholds in percent. Above the second the broker refuses messages,
+    /// until the usage has fallen to the first. Before 5.0, `broker.conf` cannot change them.
+    ///
+    /// Source: `CleanCommitLogService#isSpaceToDelete`.
+    pub fn full_disk_thresholds(&self) -> (u64, u64) {
+        if !self.release.policy().cleans_forcibly_alone {
+            return (85, 90);
+        }
+        let warning = self.disk_space_warning_level_ratio.clamp(35, 90);
         let forcibly = self.disk_space_clean_forcibly_ratio.clamp(30, 85);
-        let (limit, forcibly) = match self.release.policy().cleans_forcibly_alone {
-            true => (limit.min(forcibly), forcibly),
-            false => (limit, 85),
-        };
-        let forcibly = match self.clean_file_forcibly_enable {
-            true => num::pos_of(forcibly.into()),
-            false => u64::MAX,
-        };
-        (num::pos_of(limit.into()), forcibly)
+        (
+            num::pos_of(forcibly.min(warning).into()),
+            num::pos_of(warning.into()),
+        )
     }
 
     /// Returns the size of an index file in bytes.
@@ -430,6 +455,7 @@ impl Settings {
             "diskSpaceCleanForciblyRatio" => {
                 self.disk_space_clean_forcibly_ratio = value.positive()?
             }
+            WARNING_RATIO => self.disk_space_warning_level_ratio = value.positive()?,
             "cleanFileForciblyEnable" => self.clean_file_forcibly_enable = value.flag()?,
             "timerWheelEnable" => self.timer.wheel_enable = value.flag()?,
             "timerPrecisionMs" => {

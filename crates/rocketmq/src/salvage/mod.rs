@@ -14,9 +14,9 @@ use super::format::broker_identity::{BrokerIdentity, parse_identity};
 use super::format::layout;
 use super::options::{BROKER_NAME, CLUSTER_NAME, DLEDGER_ID};
 use crate::contents::inspect::settings_of;
-use crate::ids;
-use crate::open::replication::replication_role;
+use crate::open::replication::{replication_role, waits_for_slave};
 use crate::options::{FLUSH_TYPE, SYNC_FLUSH};
+use crate::{ids, rules};
 use std::collections::BTreeMap;
 use storescope_bytes::store::{ReadError, Store, StorePath, read_range};
 use storescope_model::broker::replication::Membership;
@@ -88,7 +88,9 @@ impl Salvager for RocketMqSalvager {
             ids::LOG_FOLDER_SHARED,
             ids::PORT_NONE,
         ];
-        let is_checked = store.host.is_some() && on_host.contains(&cause.id.as_str());
+        let in_config = [rules::CONFIG.id, rules::DELAY_OFFSETS.id];
+        let is_checked = store.host.is_some() && on_host.contains(&cause.id.as_str())
+            || layout::has_config(store) && in_config.contains(&cause.id.as_str());
         is_checked.then_some(LoggedFailure::Simulated)
     }
 
@@ -180,7 +182,8 @@ impl Salvager for RocketMqSalvager {
         _started: &RecoveryResult,
         options: &RecoveryOptions,
     ) -> ReplicaState {
-        let role = replication_role(store, options, &settings_of(store, options));
+        let settings = settings_of(store, options);
+        let role = replication_role(store, options, &settings);
         let can_follow = matches!(role, ReplicationRole::Follower | ReplicationRole::Elected);
         // A slave with a fixed role never leads, so it need not wait for its master.
         let is_dledger = layout::dledger_dir(store).is_some();
@@ -188,14 +191,12 @@ impl Salvager for RocketMqSalvager {
         // DLedger flushes in the background, whatever the setting says.
         let flush_type = options.settings.get(FLUSH_TYPE);
         let flush_type = flush_type.filter(|_| !is_dledger);
-        let configured_role = options.any_setting("brokerRole");
         ReplicaState {
             has_replicas: can_follow || role == ReplicationRole::Source,
             led_elsewhere: can_be_elected.then(String::new).into_iter().collect(),
             sign_of_life: Some(layout::lock_file()),
             flushes_each_message: flush_type.is_some_and(|value| value == SYNC_FLUSH),
-            waits_for_slave: !can_follow
-                && configured_role.is_some_and(|it| it.trim() == "SYNC_MASTER"),
+            waits_for_slave: !can_follow && waits_for_slave(store, options, &settings),
             ..ReplicaState::default()
         }
     }

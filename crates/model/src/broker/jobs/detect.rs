@@ -174,6 +174,11 @@ pub trait StoreDetector {
         None
     }
 
+    /// Returns the ID of the cluster that the broker has last joined, according to its log.
+    fn cluster_id_in_server_log<'l>(&self, _log: &'l str) -> Option<&'l str> {
+        None
+    }
+
     /// Returns the file name of the broker's server log, such as `server.log`.
     fn server_log_file_name(&self) -> &'static str {
         ""

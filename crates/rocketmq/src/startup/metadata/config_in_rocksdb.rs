@@ -60,6 +60,11 @@ pub fn has_metadata_database(store: &Store) -> bool {
         || config_v2::is_used(store)
 }
 
+/// Returns true if all tables are in the one database of `useSingleRocksDBForAllConfigs`.
+pub(crate) fn has_shared_database(store: &Store) -> bool {
+    has_database(store, SHARED_DATABASE) && !config_v2::is_used(store)
+}
+
 const SHARED_DATABASE: &str = "metadata";
 
 fn has_database(store: &Store, folder: &str) -> bool {
