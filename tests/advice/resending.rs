@@ -219,3 +219,21 @@ fn producers_are_told_when_the_part_that_no_node_has_was_written() {
     let times = "between 2027-01-02 15:19:04.054 UTC and 2027-01-02 15:19:07.721 UTC";
     assert!(text.contains(times), "{text}");
 }
+
+#[test]
+fn one_step_names_every_user_partition_that_the_log_shows_truncated() {
+    let store = incident("kafka-healthy");
+    let lines = ["__consumer_offsets-1", "orders-0", "orders-2", "clicks-1", "events-0"].map(|name| {
+        format!(
+            "[2026-12-25 22:00:00,000] WARN [LogLoader partition={name}, dir=/data] Corruption found in segment 0, truncating to offset 5 (kafka.log.LogLoader)\n"
+        )
+    });
+    fs::write(store.store.join("server.log"), lines.concat()).unwrap();
+    let steps = json(&store, "recover")["advice"]["steps"].take();
+    let mut steps = steps.as_array().unwrap().iter().map(ToString::to_string);
+    let step = steps.find(|step| step.contains("send again")).unwrap();
+    for name in ["orders-0", "orders-2", "clicks-1", "events-0"] {
+        assert!(step.contains(name), "{step}");
+    }
+    assert!(!step.contains("__consumer_offsets"), "{step}");
+}

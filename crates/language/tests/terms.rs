@@ -183,9 +183,8 @@ fn has_bare_option(text: &str) -> bool {
 #[test]
 fn the_page_shows_no_terminal_option() {
     /// The texts that only the command line prints, and one that names an option of Docker.
-    const EXEMPT: [&str; 12] = [
+    const EXEMPT: [&str; 11] = [
         "exported.earlier-invalid",
-        "exported.repair-saves",
         "output.exists",
         "all-nodes.",
         "nodes.link.",

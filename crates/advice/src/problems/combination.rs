@@ -7,7 +7,7 @@ use super::join::{attach, position_of};
 use super::repaired::RepairedScopes;
 use super::side_effects::add_side_effects;
 use super::startup::remedy_for;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::mem::discriminant;
 use storescope_bytes::store::StorePath;
 use storescope_model::Scope;
@@ -16,6 +16,7 @@ use storescope_model::effect::{ClaimSubject, Cure, When};
 use storescope_model::finding::FindingRole;
 use storescope_model::harm::Harm;
 use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::finding_scope::partition_of;
 use storescope_model::result::plan::Plan;
 use storescope_model::result::problem::{Cause, CauseKind, Cost, Origin, Problem, Remedy};
 use storescope_model::{Facts, Finding, Location, Outcome, history, ids};
@@ -82,7 +83,7 @@ struct Combination<'a> {
 }
 
 impl Combination<'_> {
-    /// Adds the truncations by earlier startups.
+    /// Adds the truncations by earlier startups, with one remedy for each log.
     fn add_past(&mut self, unrepaired: Option<usize>) {
         let outcome = self.outcome;
         let past = unrepaired.and_then(|at| self.plans.get(at));
@@ -93,27 +94,36 @@ impl Combination<'_> {
                 attach(outcome, &mut self.problems, finding);
             }
         }
-        let Some(main) =
-            history::main_earlier_truncation_finding(outcome.findings.iter().chain(past))
-        else {
+        let mut by_log = BTreeMap::<_, Vec<_>>::new();
+        for finding in outcome.findings.iter().chain(past) {
+            if finding.is(FindingRole::EarlierTruncation) {
+                by_log
+                    .entry(partition_of(outcome, finding))
+                    .or_default()
+                    .push(finding);
+            }
+        }
+        if by_log.is_empty() {
             return;
-        };
+        }
         for problem in &mut self.problems {
             let is_other = |it: &Finding| it.is(FindingRole::EarlierTruncation);
             problem
                 .remedies
                 .retain(|remedy| !remedy.finding().is_some_and(is_other));
         }
-        let index = position_of(outcome, &self.problems, main);
-        if let Some(problem) = index.and_then(|at| self.problems.get_mut(at)) {
-            problem
-                .remedies
-                .push(match history::intact_truncated_message_count(main) {
-                    0 => Remedy::ByHand {
-                        finding: main.clone(),
-                    },
-                    _ => Remedy::Export,
-                });
+        let traces = by_log.into_values().map(Vec::into_iter);
+        for main in traces.filter_map(history::main_earlier_truncation_finding) {
+            let remedy = match history::intact_truncated_message_count(main) {
+                0 => Remedy::ByHand {
+                    finding: main.clone(),
+                },
+                _ => Remedy::Export,
+            };
+            let index = position_of(outcome, &self.problems, main);
+            if let Some(problem) = index.and_then(|at| self.problems.get_mut(at)) {
+                give(problem, remedy);
+            }
         }
     }
 

@@ -110,8 +110,13 @@ impl Salvager for KafkaSalvager {
         let finding = |line: Facts| {
             let [partition, offset, time] =
                 ["partition", "offset", "time"].map(|name| line.get(name).cloned());
-            let scope = Scope::partition(&StorePath::new(partition.as_ref()?.as_text()?));
-            let facts = facts! { partition = partition?, offset = offset?, time = time? };
+            let partition = partition?;
+            let name = partition.as_text()?;
+            let scope = Scope::partition(&StorePath::new(name));
+            let (topic, _) = name.rsplit_once('-')?;
+            let of_producers = (!crate::topics::is_internal(topic)).then(|| partition.clone());
+            let mut facts = facts! { partition = partition, offset = offset?, time = time? };
+            facts.extend(of_producers.map(|name| ("path".into(), name)));
             Some(Finding::new(ids::K_TRUNCATED_IN_LOG, Severity::Warning, None, facts).about(scope))
         };
         let lines =

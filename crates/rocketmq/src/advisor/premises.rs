@@ -88,9 +88,9 @@ pub(super) fn write_limit_finding(
     let freed = deleted
         .filter_map(|(path, _)| Some(store.get(path)?.size()))
         .sum();
-    let (enough, limit) = settings.full_disk_thresholds();
+    let (below, limit) = settings.full_disk_thresholds();
     let (_, usual) = Settings::default().full_disk_thresholds();
-    let mut facts = facts! { full = disk.percent(), limit = limit, enough = enough };
+    let mut facts = facts! { full = disk.percent(), limit = limit, below = below };
     facts.extend((limit < usual).then(|| ("key".into(), WARNING_RATIO.into())));
     (disk.without(freed).percent() > limit)
         .then(|| Finding::new(ids::DISK_WRITE_LIMIT, Severity::Warning, None, facts))

@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use storescope_language::{FindingText, Language, Sentence, keys};
 use storescope_model::Finding;
 use storescope_model::facts;
+use storescope_model::finding::FindingRole;
 use storescope_model::result::advice::AdvisedAction;
 
 /// This many findings of one kind get a step of their own. The last step names the others.
@@ -117,7 +118,14 @@ pub(super) fn steps_for_kind(findings: &[&Finding], language: Language) -> Vec<D
     };
     worded.retain(|finding| !is_recounted(finding));
     let has_commands = findings.iter().any(|finding| has_command(finding));
-    let most = if has_commands { 1 } else { MAX_STEPS_OF_A_KIND };
+    let is_of_past = findings
+        .iter()
+        .any(|finding| finding.is(FindingRole::EarlierTruncation));
+    let most = if has_commands || is_of_past {
+        1
+    } else {
+        MAX_STEPS_OF_A_KIND
+    };
     let (mut steps, mut others) = (Vec::<DescribedStep>::new(), Vec::new());
     let mut wordings = BTreeSet::new();
     for finding in worded {
