@@ -16,12 +16,14 @@ use std::{
 /// builds.
 pub const TIMEOUT: Duration = Duration::from_secs(180);
 
-const CHROME_FLAGS: [&str; 11] = [
+const CHROME_FLAGS: [&str; 12] = [
     "--headless",
     "--no-sandbox", // in a container the tests run as root, and Chromium has no sandbox for root
     "--disable-gpu",
     "--disable-dev-shm-usage", // /dev/shm of a container is small
     "--accept-lang=en-US",     // the page chooses its language from the browser's
+    // Even without a window, each new one would load these pages for its address bar.
+    "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup",
     // These keep the browser from contacting other hosts.
     "--disable-quic",
     "--no-first-run",
