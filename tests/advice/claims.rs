@@ -245,11 +245,11 @@ fn a_brokers_own_directory_needs_its_config_folder() {
 
 /// The broker answered that the topics do not exist.
 #[test]
-fn a_store_type_that_the_settings_lack_is_a_precaution() {
+fn a_store_type_that_the_settings_lack_holds_the_startup() {
     let node = Node::healthy("rocketmq-5.3.3", "rocksdb");
     let line = "storeType=defaultRocksDB";
     node.edit("broker.conf", line, "");
-    assert_eq!(node.advice().0, "start");
+    assert_eq!(node.advice().0, "configure");
     assert!(node.sentence().contains(line));
 }
 
