@@ -138,6 +138,9 @@ fn the_last_slave_is_repaired_as_an_only_copy() {
 fn a_synchronous_master_must_stop_waiting_for_a_slave_that_is_gone() {
     let cluster = Cluster::with_nodes("rocketmq-master-behind", "m/store");
     let has_problem = || problem_ids(&comparison(&cluster, "--gone 1")).contains(&"no-slave");
+    // This store is from 5.x, where the role alone does not make a master wait.
+    assert!(!has_problem());
+    cluster.shell("printf '\\ninSyncReplicas=2\\n' >> m/broker.conf");
     assert!(has_problem());
     cluster.shell("sed -i s/=SYNC_MASTER/=ASYNC_MASTER/ m/broker.conf");
     assert!(!has_problem());
