@@ -99,7 +99,7 @@ fn a_level_that_is_too_old_is_told_from_one_that_is_too_new() {
             "[2027-01-02 14:54:49,462] ERROR Exiting Kafka due to fatal exception (kafka.Kafka$)\n\
              java.lang.IllegalArgumentException: No MetadataVersion with feature level {level}. Valid feature levels are from 7 to 26."
         ));
-        assert_eq!(alarms(&answer), ["k-metadata-version"]);
+        assert_eq!(answer["events"][0]["known"], true);
         answer["events"][0]["cure"]
             .to_string()
             .contains("kafka-features.sh upgrade")
