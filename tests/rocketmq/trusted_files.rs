@@ -96,9 +96,18 @@ impl Broker {
         }
         broker.save("checkpoint", broker.time.to_be_bytes().repeat(3), 4096);
         let delivered = (trusted_files + 1) * STAGED_PER_FILE;
+        // The transaction check has not passed a pending half message, nor the newest file.
+        let checked = without_op.unwrap_or(trusted_files * STAGED_PER_FILE);
+        let offsets = ["HALF", "OP_HALF"].map(|name| {
+            format!(r#""RMQ_SYS_TRANS_{name}_TOPIC@CID_RMQ_SYS_TRANS":{{0:{checked}}}"#)
+        });
         let orders = r#"{"topicName":"Orders","readQueueNums":1,"writeQueueNums":1,"perm":6}"#;
         for (path, text) in [
             ("abort", String::new()),
+            (
+                "config/consumerOffset.json",
+                format!(r#"{{"offsetTable":{{{}}}}}"#, offsets.join(",")),
+            ),
             (
                 "config/delayOffset.json",
                 format!(r#"{{"offsetTable":{{1:{delivered}}}}}"#),

@@ -1,18 +1,18 @@
 //! Reads the entries of a key index file, for the count of the lost ones.
 //!
-//! One file has up to twenty million entries, none of which the broker reads at startup. Beside a
-//! large log, the entries are therefore trusted to be in log order, as the broker appends them, and
-//! a range is judged by its two ends.
+//! One file has up to twenty million entries, and every simulated startup may ask about them. One
+//! pass therefore notes where they leave the log order in which the broker appends them. A range
+//! without such a place is judged by its two ends.
 
 use crate::format::index_file::{ENTRY, IndexEntry, entry_at, parse_entry};
 use crate::startup::key_index::lazy_rebuild::AddedEntries;
 use crate::startup::record::entry_digest::IndexEntryDigest;
 use std::cell::RefCell;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::rc::Rc;
 use storescope_bytes::decode::Cursor;
-use storescope_bytes::decode::num::{long_of, usize_of};
+use storescope_bytes::decode::num::{long_of, pos_of, usize_of};
 use storescope_bytes::store::find::end_of_data_before;
 use storescope_bytes::store::same_bytes::origin_of;
 use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, Store, read_at_most};
@@ -25,8 +25,19 @@ pub(super) struct IndexEntries {
     file: Rc<dyn ReadAt>,
     slots: i32,
     numbers: Range<i64>,
-    trusts_order: bool,
+    disorder: Rc<Disorder>,
 }
+
+/// The blocks of [`SHORTEST_JUDGED_RANGE`] entries in which one is zeroed, or precedes the entry
+/// before it in log offset or in time.
+#[derive(Default)]
+struct Disorder(BTreeSet<u64>);
+
+/// The disorder of each file that has been read, with its number of slots and entries.
+#[derive(Default)]
+struct KnownDisorder(RefCell<Vec<(EntriesIdentity, Rc<Disorder>)>>);
+
+type EntriesIdentity = (Rc<dyn ReadAt>, i32, Range<i64>);
 
 /// What to do with a range of entries, given its first and its last one.
 pub(super) enum RangeChoice {
@@ -51,25 +62,61 @@ impl IndexEntries {
     /// Limits the `claimed` number of entries to those that were ever written, because a corrupt
     /// header can claim twenty million.
     pub fn new(
+        store: &Store,
         file: Rc<dyn ReadAt>,
         slots: i32,
         claimed: i64,
-        trusts_order: bool,
     ) -> Result<Self, ReadError> {
         let first = entry_at(slots, 1).min(file.size());
         let claimed_end = entry_at(slots, claimed.max(0).saturating_add(1));
         let end = end_of_data_before(&*file, first, claimed_end.clamp(first, file.size()))?;
         let count = claimed.clamp(0, long_of(end.saturating_sub(first).div_ceil(ENTRY)));
-        Ok(Self {
+        let mut entries = Self {
             file,
             slots,
             numbers: 1..count.saturating_add(1),
-            trusts_order,
-        })
+            disorder: Rc::default(),
+        };
+        entries.disorder = entries.known_disorder(&store.memo.get())?;
+        Ok(entries)
+    }
+
+    /// Returns the input file that has these entries, which overlays and copies of a store share.
+    fn origin(&self) -> &Rc<dyn ReadAt> {
+        let size = self.file.size();
+        origin_of(&self.file, &(entry_at(self.slots, 1).min(size)..size))
+    }
+
+    fn known_disorder(&self, known: &KnownDisorder) -> Result<Rc<Disorder>, ReadError> {
+        let is_same = |(file, slots, numbers): &EntriesIdentity| {
+            Rc::ptr_eq(file, self.origin()) && *slots == self.slots && *numbers == self.numbers
+        };
+        if let Some((_, disorder)) = known.0.borrow().iter().find(|(other, _)| is_same(other)) {
+            return Ok(disorder.clone());
+        }
+        let (mut disorder, mut number, mut previous) = (Disorder::default(), 0u64, (0, 0));
+        self.for_each(self.numbers.clone(), |entry| {
+            number = number.saturating_add(1);
+            let is_zeroed = entry.key_hash == 0 && entry.phy_offset == 0;
+            if is_zeroed || entry.phy_offset < previous.0 || entry.time_diff < previous.1 {
+                disorder.0.insert(number / SHORTEST_JUDGED_RANGE);
+            }
+            previous = (entry.phy_offset, entry.time_diff);
+        })?;
+        let disorder = Rc::new(disorder);
+        let identity = (self.origin().clone(), self.slots, self.numbers.clone());
+        known.0.borrow_mut().push((identity, disorder.clone()));
+        Ok(disorder)
+    }
+
+    fn is_in_order(&self, numbers: &Range<i64>) -> bool {
+        let [first, last] =
+            [numbers.start, numbers.end].map(|it| pos_of(it) / SHORTEST_JUDGED_RANGE);
+        self.disorder.0.range(first..=last).next().is_none()
     }
 
     /// Returns the ranges of entries that must be read, in order. `choose` gets the first entry,
-    /// the last entry and the length of a range. Without trust in the order, everything is read.
+    /// the last entry and the length of a range that is in order.
     pub fn ranges_to_read(
         &self,
         mut choose: impl FnMut(IndexEntry, IndexEntry, u64) -> RangeChoice,
@@ -78,18 +125,15 @@ impl IndexEntries {
         let mut pending = vec![self.numbers.clone()];
         while let Some(range) = pending.pop() {
             let len = range.end.abs_diff(range.start);
-            let choice = if !self.trusts_order || len < SHORTEST_JUDGED_RANGE {
+            let choice = if len < SHORTEST_JUDGED_RANGE {
                 RangeChoice::Read
+            } else if self.is_in_order(&range)
+                && let Some(first) = self.entry(range.start)?
+                && let Some(last) = self.entry(range.end.saturating_sub(1))?
+            {
+                choose(first, last, len)
             } else {
-                match (
-                    self.entry(range.start)?,
-                    self.entry(range.end.saturating_sub(1))?,
-                ) {
-                    (Some(first), Some(last)) if first.phy_offset <= last.phy_offset => {
-                        choose(first, last, len)
-                    }
-                    _ => RangeChoice::Split,
-                }
+                RangeChoice::Split
             };
             match (choice, ranges.last_mut()) {
                 (RangeChoice::Skip, _) => {}
@@ -104,10 +148,9 @@ impl IndexEntries {
         Ok(ranges)
     }
 
-    /// Returns an entry, unless a lost page has zeroed it.
     fn entry(&self, number: i64) -> Result<Option<IndexEntry>, ReadError> {
         let bytes = read_at_most(&*self.file, entry_at(self.slots, number), ENTRY)?;
-        Ok(decode_entry(&bytes).filter(|entry| entry.key_hash != 0 || entry.phy_offset != 0))
+        Ok(decode_entry(&bytes))
     }
 
     /// Visits the entries with these `numbers`.
@@ -117,9 +160,12 @@ impl IndexEntries {
         mut visit: impl FnMut(IndexEntry),
     ) -> Result<(), ReadError> {
         let mut window = ReadWindow::growing(&*self.file);
-        for number in numbers {
-            let bytes = window.bytes_at(entry_at(self.slots, number), usize_of(ENTRY))?;
-            decode_entry(bytes).into_iter().for_each(&mut visit);
+        for first in numbers.clone().step_by(usize_of(SHORTEST_JUDGED_RANGE)) {
+            let count = numbers.end.abs_diff(first).min(SHORTEST_JUDGED_RANGE);
+            let len = usize_of(count.saturating_mul(ENTRY));
+            let bytes = window.bytes_at(entry_at(self.slots, first), len)?;
+            let entries = bytes.chunks_exact(usize_of(ENTRY)).take(usize_of(count));
+            entries.filter_map(decode_entry).for_each(&mut visit);
         }
         Ok(())
     }
@@ -189,8 +235,7 @@ impl IndexEntries {
 impl KnownMatches {
     /// Returns the matches in `entries`, after forgetting those of any other file.
     fn of(&mut self, entries: &IndexEntries) -> &mut MatchedSequences {
-        let IndexEntries { file, slots, .. } = entries;
-        let origin = origin_of(file, &(entry_at(*slots, 1).min(file.size())..file.size()));
+        let (origin, slots) = (entries.origin(), &entries.slots);
         let is_same =
             |known: &(Rc<dyn ReadAt>, i32)| Rc::ptr_eq(&known.0, origin) && known.1 == *slots;
         if !self.file.as_ref().is_some_and(is_same) {
@@ -224,12 +269,12 @@ mod tests {
 
     /// Counts the entries that point before 30,000, of 100,000 that point to their own number.
     /// Also returns how many entries that reads.
-    fn count_early(zeroed: Range<i64>, trusts_order: bool) -> (u64, u64) {
+    fn count_early(zeroed: Range<i64>) -> (u64, u64) {
         let mut bytes = vec![0; entry_at(5, 100_001) as usize];
         for number in (1..=100_000).filter(|number| !zeroed.contains(number)) {
             bytes[entry_at(5, number) as usize + 4..][..8].copy_from_slice(&number.to_be_bytes());
         }
-        let entries = IndexEntries::new(Rc::new(bytes), 5, 100_000, trusts_order).unwrap();
+        let entries = IndexEntries::new(&Store::default(), Rc::new(bytes), 5, 100_000).unwrap();
         let (mut early, mut read) = (0, 0);
         let ranges = entries.ranges_to_read(|first, last, len| {
             if last.phy_offset < 30_000 {
@@ -250,9 +295,14 @@ mod tests {
     }
 
     #[test]
-    fn trusted_entries_are_read_only_at_a_boundary_or_at_a_zeroed_probe() {
-        assert_eq!(count_early(0..0, false), (29_999, 100_000));
-        assert_eq!(count_early(0..0, true), (29_999, 6250));
-        assert_eq!(count_early(49_900..50_100, true), (29_999, 3 * 6250));
+    fn ordered_entries_are_read_only_at_a_boundary() {
+        assert_eq!(count_early(0..0), (29_999, 6250));
+    }
+
+    #[test]
+    fn zeroed_entries_inside_a_range_do_not_count_like_their_neighbours() {
+        let (early, read) = count_early(10_000..10_200);
+        assert_eq!(early, 29_799);
+        assert!(read <= 3 * 6250, "{read}");
     }
 }

@@ -14,7 +14,6 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 use storescope_bytes::store::{ReadAt, ReadError};
-use storescope_model::result::outcome::LARGE_LOG_BYTES;
 
 /// The batch size for looking up entries of deleted index files in the remaining files. It limits
 /// memory use, because one file can have twenty million entries.
@@ -113,8 +112,7 @@ fn entries_of(
     file: Rc<dyn ReadAt>,
     claimed: i64,
 ) -> Result<IndexEntries, ReadError> {
-    let trusts_order = broker.diagram.log_bytes() > LARGE_LOG_BYTES;
-    IndexEntries::new(file, broker.index.slots(), claimed, trusts_order)
+    IndexEntries::new(broker.store, file, broker.index.slots(), claimed)
 }
 
 /// An index file that exists after recovery.

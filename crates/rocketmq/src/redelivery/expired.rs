@@ -92,7 +92,7 @@ pub(crate) fn add_expired_transactions(
         window: None,
     };
     let committed = read_transaction_check_offsets(original, release)?;
-    let undecided = reader.undecided_half_messages(&committed, 0)?;
+    let undecided = reader.undecided_half_messages(&committed)?;
     let mut expired = reader.last_forms(&undecided)?;
     expired.retain(|half| {
         !half.is_given_up && half.born < born_before && downtime.is_to_blame(Some(half.born))

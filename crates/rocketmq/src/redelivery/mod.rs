@@ -25,7 +25,7 @@ use super::startup::metadata::config;
 use crate::ids;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
-use storescope_bytes::decode::num::{pos_of, u64_of};
+use storescope_bytes::decode::num::pos_of;
 use storescope_bytes::store::{ReadError, ReadWindow, Store};
 use storescope_model::broker::RecoveryResult;
 use storescope_model::facts;
@@ -89,12 +89,7 @@ pub(crate) fn add_duplicate_delivery_findings(
     let half_queue = running.offset_range(topics::HALF, TRANSACTION_QUEUE);
     if half_queue.max_offset > 0 {
         let committed = read_transaction_check_offsets(original, release)?;
-        let trusted_end = if outcome.has_large_log() {
-            running.memory.scan_start
-        } else {
-            0
-        };
-        let pending = reader.undecided_half_messages(&committed, trusted_end)?;
+        let pending = reader.undecided_half_messages(&committed)?;
         let duplicates = reader.find_duplicates(&pending)?;
         // The broker keeps the progress of its transaction checks with the committed offsets.
         let file = Scope::file(&layout::config_dir().join(layout::CONSUMER_OFFSETS));
@@ -266,37 +261,15 @@ impl QueueReader<'_> {
     }
 
     /// Returns the half messages that the transaction check will ask producers about.
-    ///
-    /// The op records are read from the newest to the oldest. Before the log offset `trusted_end`,
-    /// that stops once there is exactly one left for each earlier half message without a decision.
-    /// Those half messages count as settled.
     fn undecided_half_messages(
         &mut self,
         committed: &TransactionCheckOffsets,
-        trusted_end: i64,
     ) -> Result<Vec<DelayedOrHalfMessage>, ReadError> {
-        let running = self.running;
-        let op_offsets = self.offsets_to_read(topics::OP, TRANSACTION_QUEUE, committed.op);
-        let mut half_offsets =
-            self.offsets_to_read(topics::HALF, TRANSACTION_QUEUE, committed.half);
-        let mut earlier_halves = half_offsets.clone();
+        let half_offsets = self.offsets_to_read(topics::HALF, TRANSACTION_QUEUE, committed.half);
         let mut decided = BTreeSet::new();
-        for offset in op_offsets.clone().rev() {
-            let Some(op) = running.unit(topics::OP, TRANSACTION_QUEUE, offset)? else {
-                continue;
-            };
-            if op.is_valid() && op.offset < trusted_end && !earlier_halves.is_empty() {
-                earlier_halves = self.half_offsets_before(op.offset, earlier_halves)?;
-                let unread_ops = offset.abs_diff(op_offsets.start).saturating_add(1);
-                let decided_later = u64_of(decided.range(earlier_halves.clone()).count());
-                let halves = earlier_halves.end.abs_diff(earlier_halves.start);
-                if halves == unread_ops.saturating_add(decided_later) {
-                    half_offsets.start = earlier_halves.end;
-                    break;
-                }
-            }
+        for offset in self.offsets_to_read(topics::OP, TRANSACTION_QUEUE, committed.op) {
             // An op record lists the offsets of half messages that were committed or rolled back.
-            if let Some(record) = self.read_message_of(op)? {
+            if let Some(record) = self.read(topics::OP, TRANSACTION_QUEUE, offset)? {
                 decided.extend(topics::parse_resolved_half_offsets(record.body()));
             }
         }
@@ -308,21 +281,6 @@ impl QueueReader<'_> {
             }
         }
         Ok(undecided)
-    }
-
-    /// Shortens `offsets` of the half topic to the messages that were stored before `log_offset`.
-    fn half_offsets_before(
-        &self,
-        log_offset: i64,
-        mut offsets: Range<i64>,
-    ) -> Result<Range<i64>, ReadError> {
-        while let Some(last) = offsets.clone().next_back()
-            && let Some(half) = self.running.unit(topics::HALF, TRANSACTION_QUEUE, last)?
-            && half.offset > log_offset
-        {
-            offsets.end = last;
-        }
-        Ok(offsets)
     }
 
     /// Returns the messages in `pending` that will be delivered twice: those whose destination
