@@ -169,7 +169,6 @@ pub(crate) fn assess(
         startups,
     } = other_versions;
     let mut search = prepare_search(store, recovery, options, scope, startups, progress)?;
-    let has_tried_plans_elsewhere = !search.other_versions.is_empty();
     let space_release = match search.simulator.broker.impact_analyzer() {
         Some(analyzer) => analyzer.release_space(store, recovery, &search.simulator.options)?,
         None => None,
@@ -216,7 +215,6 @@ pub(crate) fn assess(
         other_versions: &candidates,
         plans: &plans,
         newest_loss_ms,
-        has_tried_plans_elsewhere,
     };
     let basis = assessed.basis();
     let mut claims = assessed.shared_claims(&basis, progress);
@@ -262,7 +260,6 @@ fn forget_counts_on_full_disk(plan: &mut Plan) {
     }
 }
 
-/// Sets up the search for plans. One that leaves files unread tests no other broker version.
 fn prepare_search<'s>(
     store: &'s Store,
     recovery: &RecoveryResult,
@@ -273,22 +270,16 @@ fn prepare_search<'s>(
 ) -> Result<PlanSearch<'s>, ReadError> {
     let simulator = prepare_simulator(store, recovery, options, scope, progress)?;
     let broker_used = &recovery.outcome.broker;
-    let is_thorough = simulator.skipped_files.is_empty();
-    let other_versions = if is_thorough {
-        crate::lab::other_release_groups(store, options, broker_used)
-            .iter()
-            .filter_map(|group| group.first())
-            .map(|release| broker_used.release_option(release))
-            .collect()
-    } else {
-        Vec::new()
-    };
+    let other_versions = crate::lab::other_release_groups(store, options, broker_used)
+        .iter()
+        .filter_map(|group| group.first())
+        .map(|release| broker_used.release_option(release))
+        .collect();
 
     Ok(PlanSearch {
         simulator,
         other_versions,
         other_startups,
-        always_tests_second_crash: is_thorough,
         seeks_faster_plan: scope.faster_plans,
         last_startup: None,
         version_conflict: None,

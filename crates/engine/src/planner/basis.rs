@@ -31,8 +31,6 @@ pub(super) struct Assessed<'a> {
     pub plans: &'a [Plan],
     /// The time of the newest intact message that the startup loses, in Unix milliseconds.
     pub newest_loss_ms: Option<i64>,
-    /// True if the plans were tried under the other versions too.
-    pub has_tried_plans_elsewhere: bool,
 }
 
 impl Assessed<'_> {
@@ -114,26 +112,13 @@ impl Assessed<'_> {
             .first_version_where(|other| needs_another_action(outcome, other))
             .or_else(|| self.version_that_loses_more());
         let mut premise = premises::version(outcome);
-        premise.is_decisive = decisive.is_some() || self.has_skipped_versions();
-        if decisive.is_none() && premise.is_decisive {
-            return premise;
-        }
+        premise.is_decisive = decisive.is_some();
         if let Some(version) = decisive.or_else(|| self.first_version_where(has_another_result)) {
             premise
                 .facts
                 .insert("other".into(), Fact::word(version.to_owned()));
         }
         premise
-    }
-
-    /// Returns true if another version could have written the files, and the advised plan was not
-    /// simulated under it.
-    fn has_skipped_versions(&self) -> bool {
-        let is_unrepaired = self.plans.first().is_some_and(Plan::is_unrepaired);
-        let is_tried =
-            self.has_tried_plans_elsewhere || is_unrepaired && !self.other_versions.is_empty();
-        let broker = &self.recovery.outcome.broker;
-        !is_tried && !crate::lab::other_release_groups(self.store, self.options, broker).is_empty()
     }
 
     fn first_version_where(

@@ -107,9 +107,6 @@ pub(super) struct PlanSearch<'s> {
     pub other_versions: Vec<String>,
     /// The startups on the unrepaired store that were already simulated under those versions.
     pub other_startups: StartupsByVersion,
-    /// Whether a startup that loses nothing is also tested against a second crash. That costs
-    /// another recovery.
-    pub always_tests_second_crash: bool,
     pub seeks_faster_plan: bool,
     /// The repairs that were simulated last, with their startup. They are usually the best plan,
     /// whose verification needs that startup again.
@@ -274,13 +271,10 @@ impl PlanSearch<'_> {
         let mut unrepaired = simulator.evaluate_startup(store, recovery, &options, &[], visit)?;
 
         let plan = &mut unrepaired.plan;
-        let mut second_startup = None;
-        if self.always_tests_second_crash || plan.expect.lost() != Some(0) {
-            let crash = simulator.simulate_second_crash(plan, recovery)?;
-            plan.expect.lost_by_crash = crash.lost_messages;
-            // A setting that stops this startup also stops the next, and is reported already.
-            second_startup = crash.end.filter(|_| !recovery.outcome.end.beside);
-        }
+        let crash = simulator.simulate_second_crash(plan, recovery)?;
+        plan.expect.lost_by_crash = crash.lost_messages;
+        // A setting that stops this startup also stops the next, and is reported already.
+        let second_startup = crash.end.filter(|_| !recovery.outcome.end.beside);
         plan.claims.push(second_startup_claim(second_startup));
         self.try_other_versions(plan, recovery, NO_UNAVOIDABLE_LOSSES)?;
         Ok(unrepaired)

@@ -136,7 +136,6 @@ impl PlanSearch<'_> {
             },
             other_versions: Vec::new(),
             other_startups: StartupsByVersion::new(),
-            always_tests_second_crash: self.always_tests_second_crash,
             seeks_faster_plan: false,
             last_startup: None,
             version_conflict: None,
