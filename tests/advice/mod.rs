@@ -45,6 +45,8 @@ mod questions;
 #[cfg(unix)]
 mod resending;
 #[cfg(unix)]
+mod restarted;
+#[cfg(unix)]
 mod rocketmq_commands;
 #[cfg(unix)]
 mod roles;

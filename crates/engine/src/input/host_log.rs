@@ -33,6 +33,9 @@ pub(super) fn read(
         let mut files = files.clone();
         files.record_failed_reads();
         let name = path.rsplit(['/', '\\']).next().unwrap_or(path);
+        if broker.salvager().and_then(|it| it.cleaner_log_file_name()) == Some(name) {
+            continue;
+        }
         let text = server_log::read_server_log(&files, name, &mut opened.findings);
         let failed = files.failed_reads.by_file();
         let unlisted = files.unlisted().map(|(_, error)| error);

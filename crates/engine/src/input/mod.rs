@@ -16,6 +16,7 @@ pub(crate) mod last_startup;
 mod misplaced_folders;
 pub(crate) mod missing;
 mod nodes;
+mod other_logs;
 mod owners;
 mod repair_mark;
 mod scanners;
@@ -52,6 +53,7 @@ use storescope_rocketmq::RocketMq;
 use storescope_view::capsule::open::Capsule;
 use storescope_view::capsule::{self, Manifest};
 use storescope_view::course::lesson::{self, Lesson};
+use storescope_view::incident;
 
 /// A list of brokers in detection order. A store that none of them recognises is assigned to the
 /// last one.
@@ -193,7 +195,7 @@ impl<'b> BrokerList<'b> {
         // A broker opens no archive and no capsule.
         let (mut input, mut findings) = match host {
             Some(_) => (input, Vec::new()),
-            None => self.expand_archives(input, progress),
+            None => self.expand_archives(incident::without_other_files(input), progress),
         };
         let summaries = files_named_as_summaries(&input);
         input.record_failed_reads();
@@ -216,6 +218,13 @@ impl<'b> BrokerList<'b> {
 
         let conf = self.extract_settings_file(&mut input, &folders, options, &mut findings);
         let server_log = self.read_server_log(&input, &folders, &mut findings);
+        let top = folders
+            .first()
+            .cloned()
+            .unwrap_or_else(|| StorePath::new(""));
+        let salvager = self.detect_broker(&input, &top).salvager();
+        let other_logs =
+            salvager.map(|it| other_logs::OtherLogs::read(it, &input, host.as_deref()));
         let lesson = extract_lesson_file(&mut input);
 
         let options = options.with_config(conf.as_ref());
@@ -228,6 +237,11 @@ impl<'b> BrokerList<'b> {
         };
         let server_log =
             self.add_server_log_findings(&mut opened, host.as_deref(), server_log, &options);
+        if let Some((logs, salvager)) = other_logs.zip(self.of(&opened.store, &options).salvager())
+        {
+            let past = logs.findings(salvager, &opened.store, server_log.as_deref());
+            opened.findings.extend(past);
+        }
         self.explain_lone_log(&mut opened);
         opened.store.mount_point = mount_point;
         opened.store.on_other_disks = on_other_disks;
@@ -271,8 +285,8 @@ impl<'b> BrokerList<'b> {
         Ok(opened)
     }
 
-    /// Reports the truncations, the interrupted recoveries and the last startup in the server log,
-    /// and returns that log. It is the one of the `host`, or else the one `in_input`.
+    /// Reports the interrupted recoveries and the last startup in the server log, and returns that
+    /// log. It is the one of the `host`, or else the one `in_input`.
     fn add_server_log_findings(
         self,
         opened: &mut OpenedStore,
@@ -296,9 +310,6 @@ impl<'b> BrokerList<'b> {
         })?;
         opened.store.logged_version = broker.version_in_server_log(&log).map(str::to_owned);
         opened.store.logged_cluster_id = broker.cluster_id_in_server_log(&log).map(str::to_owned);
-        if let Some(salvager) = broker.salvager() {
-            opened.findings.extend(salvager.logged_truncations(&log));
-        }
         let finding =
             interrupted::interrupted_recovery_finding(broker, &opened.store, options, &log);
         opened.findings.extend(finding.into_iter().chain(ending));

@@ -4,6 +4,7 @@
 //! A path in a settings file is only compared with the paths of the stores, and is never opened.
 
 use super::installation::{JAR_FOLDERS, installed_version, is_jar_of_a_broker};
+use super::other_logs::NEARBY_LOG;
 use std::cmp::Reverse;
 use storescope_bytes::store::failed_reads::FailedReads;
 use storescope_bytes::store::surroundings::FolderAbove;
@@ -21,11 +22,12 @@ pub(crate) const NEARBY_SETTINGS: NearbyFiles = NearbyFiles {
         "config",
         "config/kraft",
         "etc/kafka",
+        NEARBY_LOG.0,
         JAR_FOLDERS[0],
         JAR_FOLDERS[1],
         JAR_FOLDERS[2],
     ],
-    is_wanted: |name| has_usual_name(name) || is_jar_of_a_broker(name),
+    is_wanted: |name| has_usual_name(name) || is_jar_of_a_broker(name) || name == NEARBY_LOG.1,
 };
 /// The maximum number of settings files that are compared in one folder.
 const MAX_CANDIDATES: usize = 16;

@@ -16,7 +16,10 @@ pub(crate) const LOGGING: Logging = Logging {
         "log4j2.properties",
         "log4j2.xml",
     ],
-    logs: &[("kafkaappender", "${kafka.logs.dir}/server.log")],
+    logs: &[
+        ("kafkaappender", "${kafka.logs.dir}/server.log"),
+        ("cleanerappender", "${kafka.logs.dir}/log-cleaner.log"),
+    ],
 };
 
 /// Returns the version in a name such as `kafka_2.13-4.1.1.jar`, if it can be simulated. A vendor

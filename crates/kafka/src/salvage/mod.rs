@@ -1,6 +1,7 @@
 //! Salvages records from a Kafka log directory: exports them, detects earlier truncations, and
 //! copies missing batches from a replica.
 
+mod cleaner_log;
 mod export;
 mod inspect;
 mod log_copy;
@@ -15,7 +16,7 @@ mod truncation;
 
 use super::analysis::consumer::LoadedBroker;
 use super::analysis::history_patterns;
-use super::format::layout::{LOCK, META_PROPERTIES};
+use super::format::layout::{LOCK, META_PROPERTIES, parse_dir_name};
 use super::startup::batches::read_small_file;
 use crate::ids;
 use std::collections::BTreeMap;
@@ -102,7 +103,7 @@ impl Salvager for KafkaSalvager {
         inspect::inspect_damaged_record(bytes)
     }
 
-    fn logged_truncations(&self, server_log: &str) -> Vec<Finding> {
+    fn logged_truncations(&self, _store: &Store, server_log: &str) -> Vec<Finding> {
         let patterns = history_patterns::ALL
             .iter()
             .filter(|pattern| pattern.id == history_patterns::CORRUPTION);
@@ -113,8 +114,8 @@ impl Salvager for KafkaSalvager {
             let partition = partition?;
             let name = partition.as_text()?;
             let scope = Scope::partition(&StorePath::new(name));
-            let (topic, _) = name.rsplit_once('-')?;
-            let of_producers = (!crate::topics::is_internal(topic)).then(|| partition.clone());
+            let topic = parse_dir_name(name, &[])?.topic;
+            let of_producers = (!crate::topics::is_internal(&topic)).then(|| partition.clone());
             let mut facts = facts! { partition = partition, offset = offset?, time = time? };
             facts.extend(of_producers.map(|name| ("path".into(), name)));
             Some(Finding::new(ids::K_TRUNCATED_IN_LOG, Severity::Warning, None, facts).about(scope))
@@ -122,6 +123,14 @@ impl Salvager for KafkaSalvager {
         let lines =
             server_log::values_from_matching_lines(server_log, "Corruption found", &wordings);
         lines.filter_map(finding).take(MAX_LISTED).collect()
+    }
+
+    fn cleaner_log_file_name(&self) -> Option<&'static str> {
+        Some("log-cleaner.log")
+    }
+
+    fn logged_cleaner_failure(&self, cleaner_log: &str) -> Option<Finding> {
+        cleaner_log::failure(cleaner_log)
     }
 
     fn log_copies(&self, store: &Store, options: &RecoveryOptions) -> Result<LogCopies, ReadError> {

@@ -10,6 +10,7 @@ use crate::contents::log_records::{LogPoint, LogRecord};
 use crate::contents::replicas::{IdentityKind, ReplicaState};
 use crate::edit::Edit;
 use crate::result::damage::RecordInspection;
+use crate::result::losses::Loss;
 use crate::result::plan::Plan;
 use crate::server_log::explain::ExplainedLine;
 use crate::{Finding, Location, Progress};
@@ -108,7 +109,23 @@ pub trait Salvager {
     }
 
     /// Returns findings about the truncations that are recorded in the broker's server log.
-    fn logged_truncations(&self, server_log: &str) -> Vec<Finding>;
+    /// One has the fact `since` if `store` shows the period of the truncated messages.
+    fn logged_truncations(&self, store: &Store, server_log: &str) -> Vec<Finding>;
+
+    /// Returns the name of the file in which the broker's log cleaner logs, if it has one.
+    fn cleaner_log_file_name(&self) -> Option<&'static str> {
+        None
+    }
+
+    /// Reports that the cleaner's log ends with a failure.
+    fn logged_cleaner_failure(&self, _cleaner_log: &str) -> Option<Finding> {
+        None
+    }
+
+    /// Returns the topic to which the producer sent a lost message, if `store` shows it.
+    fn producer_topic(&self, _store: &Store, loss: &Loss) -> Result<Option<String>, ReadError> {
+        Ok(Some(loss.topic.clone()))
+    }
 
     /// Returns this node's copy of each replicated log, by the log's name.
     fn log_copies(&self, store: &Store, options: &RecoveryOptions) -> Result<LogCopies, ReadError>;

@@ -4,7 +4,7 @@ use super::loss_map::LossMap;
 use crate::Outcome;
 
 /// The simulated startup of the repaired store.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, serde::Serialize, serde::Deserialize)]
 pub struct RepairedStartup {
     pub outcome: Outcome,
     /// What stays lost, counted against the unrepaired store.

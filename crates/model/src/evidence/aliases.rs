@@ -153,7 +153,7 @@ impl Aliases {
 
     /// Returns the name that replaces a consumer group in a redacted report, such as `group-1`. The
     /// broker's own groups keep the prefix by which views recognise them.
-    pub(crate) fn group_alias(&mut self, name: &str) -> String {
+    pub fn group_alias(&mut self, name: &str) -> String {
         self.get_or_assign(name, |aliases| {
             aliases.groups = aliases.groups.saturating_add(1);
             let prefix = reserved_names::built_in_group_prefix(name);

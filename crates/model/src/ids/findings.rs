@@ -608,6 +608,7 @@ findings! {
         pub PLAN_NEEDS_MASTER = "plan-needs-master" as NeedsLeader,
     }
     [Never, Nothing, Measured, Nothing] {
+        pub K_CLEANER_FAILED = "k-cleaner-failed",
         pub DEPENDS_ON_FILES = "depends-on-files",
         pub DEPENDS_ON_ROLE = "depends-on-role",
         pub DEPENDS_ON_VERSION = "depends-on-version",

@@ -4,6 +4,7 @@
 //! Such entries remain because the broker does not erase the entries that it truncates, or does not
 //! truncate every queue.
 
+use super::MIN_RESTART_MS;
 use super::survivors::{EarlierLogTruncation, for_each_intact_record};
 use crate::analysis::losses::queue_files;
 use crate::format::consume_queue::{self, UNIT_U64, Unit};
@@ -18,8 +19,6 @@ use storescope_bytes::store::{ReadError, ReadWindow, Store, StorePath};
 use storescope_model::facts;
 use storescope_model::{Fact, Finding, Location, Scope, Severity};
 
-/// The shortest pause between two messages that can be a broker restart.
-const MIN_RESTART_MS: i64 = 2000;
 /// Limits the queue entries that are examined, because a badly damaged queue can have any number of
 /// entries out of order.
 const MAX_SUSPECTS: usize = 1000;

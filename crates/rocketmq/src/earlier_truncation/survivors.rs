@@ -22,7 +22,7 @@ use std::ops::RangeInclusive;
 use storescope_bytes::store::{ReadError, Store};
 use storescope_model::facts;
 use storescope_model::history::MAX_LISTED;
-use storescope_model::{Fact, Finding, Location, Scope, Severity};
+use storescope_model::{Fact, Facts, Finding, Location, Scope, Severity};
 
 /// A truncation whose traces are still in the last commit log file.
 pub(crate) struct EarlierLogTruncation {
@@ -39,6 +39,9 @@ pub(crate) struct EarlierLogTruncation {
     /// The store times of the last record before the truncation and of the first one after it.
     old_end_ms: i64,
     restart_ms: i64,
+    /// The overwritten records were stored between the last kept one and the first survivor.
+    last_kept_ms: Option<i64>,
+    first_survivor_ms: i64,
     queues: PerQueue<QueueOffsetsAroundTruncation>,
 }
 
@@ -122,6 +125,8 @@ impl EarlierLogTruncation {
             first_new_record: None,
             old_end_ms: regression.newest_survivor_ms,
             restart_ms: regression.before_jump_ms,
+            last_kept_ms: None,
+            first_survivor_ms: regression.first_survivor_ms,
             queues: PerQueue::default(),
         };
         let period = regression.first_survivor_ms.saturating_add(1)..regression.newest_survivor_ms;
@@ -147,6 +152,8 @@ impl EarlierLogTruncation {
         let is_new = !is_survivor && self.first_new_record.is_some();
         if is_new {
             self.new_end = record.end();
+        } else if !is_survivor {
+            self.last_kept_ms = Some(time_ms);
         }
         let Some(queue) = self.queues.entry(record) else {
             return;
@@ -192,14 +199,19 @@ impl EarlierLogTruncation {
                 }
             }
         }
-        let facts = facts! {
+        let mut facts = facts! {
             offset = self.offset,
+            until = self.first_survivor_ms,
             stopped = self.old_end_ms,
             restarted = self.restart_ms,
             end = self.new_end,
             intact = intact,
             overwritten = overwritten,
         };
+        facts.extend(
+            self.last_kept_ms
+                .map_or_else(Facts::new, |it| facts! { since = it }),
+        );
         let location = self.first_new_record.clone();
         let mut findings = vec![
             Finding::new(ids::TRUNCATED_EARLIER, Severity::Warning, location, facts)

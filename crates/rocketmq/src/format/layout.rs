@@ -175,6 +175,8 @@ pub fn lock_file() -> StorePath {
 
 /// The epoch file of a node in controller mode, and its backup.
 pub const EPOCHS: [&str; 2] = ["epochFileCheckpoint", "epochFileCheckpoint.bak"];
+/// The setting that names the first of those files.
+pub const EPOCH_FILE: &str = "storePathEpochFile";
 /// The identity file of a node in controller mode, and the temporary file used during registration.
 pub const IDENTITY: [&str; 2] = ["brokerIdentity", "brokerIdentity-temp"];
 

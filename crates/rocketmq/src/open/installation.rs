@@ -4,7 +4,7 @@
 //! `DLedgerMmapFileStore`.
 
 use super::detect_version::detect_version;
-use crate::format::layout;
+use crate::format::layout::{self, EPOCH_FILE};
 use crate::options::LOG_FOLDERS;
 pub(super) use crate::options::ROOT_FOLDER;
 use crate::options::uses_dledger;
@@ -100,6 +100,8 @@ pub(crate) fn directories(
     all.extend((dledger.iter()).map(|path| HostDirectory::new(DLEDGER_FOLDER, path, Log)));
     all.push(default(LOG_FOLDERS, &in_root, Intended));
     all.push(default(LOG_FOLDERS, &at_home, Nearby));
+    let epoch_files = setting(EPOCH_FILE).map(|path| [path.to_owned(), format!("{path}.bak")]);
+    all.extend((epoch_files.iter().flatten()).map(|it| HostDirectory::new(EPOCH_FILE, it, Nearby)));
     all
 }
 

@@ -254,8 +254,11 @@ impl LogFiles for ReplicaCommitLog {
 /// Reads the epoch file. The broker falls back on the second file if the first is missing or
 /// corrupt.
 fn read_epochs(store: &Store) -> Result<EpochStarts, ReadError> {
-    for name in layout::EPOCHS {
-        let parsed = read_start(store, name)?.map(|bytes| epoch_file::parse_epochs(&bytes));
+    let of_host = store.host.iter().flat_map(|host| &host.unopened);
+    let named = of_host.filter(|(place, _)| place.setting == layout::EPOCH_FILE);
+    let named = named.filter_map(|(_, files)| Some((files, files.files().next()?.0.as_str())));
+    for (files, name) in named.chain(layout::EPOCHS.map(|name| (store, name))) {
+        let parsed = read_start(files, name)?.map(|bytes| epoch_file::parse_epochs(&bytes));
         if let Some(Ok(epochs)) = parsed {
             return Ok(epochs
                 .iter()

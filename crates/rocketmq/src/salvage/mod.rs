@@ -5,6 +5,7 @@ mod inspect;
 mod log_copy;
 mod log_entries;
 mod log_reader;
+mod producer_topic;
 mod progress;
 mod staged;
 
@@ -27,13 +28,11 @@ use storescope_model::broker::{BrowseContext, RecoveryOptions, RecoveryResult};
 use storescope_model::contents::filter::Filter;
 use storescope_model::contents::log_records::{LogPoint, LogRecord};
 use storescope_model::contents::replicas::{IdentityKind, ReplicaState};
-use storescope_model::facts;
-use storescope_model::history::MAX_LISTED;
 use storescope_model::result::damage::RecordInspection;
 use storescope_model::result::effects::ReplicationRole;
-use storescope_model::server_log;
+use storescope_model::result::losses::Loss;
 use storescope_model::server_log::explain::ExplainedLine;
-use storescope_model::{Fact, Finding, Progress, Severity};
+use storescope_model::{Finding, Progress};
 
 const LOG_NAME: &str = "commitlog";
 
@@ -117,19 +116,12 @@ impl Salvager for RocketMqSalvager {
         inspect::inspect_damaged_record(bytes)
     }
 
-    fn logged_truncations(&self, server_log: &str) -> Vec<Finding> {
-        const LINE: &str = "maxPhyOffsetOfConsumeQueue({end}) >= processOffset({offset}), truncate dirty logic files";
-        let finding = |facts: storescope_model::Facts| {
-            let number = |name| facts.get(name).and_then(Fact::as_number);
-            let (end, offset) = number("end").zip(number("offset"))?;
-            let facts = facts! { offset = offset, bytes = end.saturating_sub(offset), time = facts.get("time")?.clone() };
-            // Report only a real truncation: every healthy startup also logs this line, but with
-            // two equal offsets.
-            (end > offset)
-                .then(|| Finding::new(ids::TRUNCATED_IN_LOG, Severity::Warning, None, facts))
-        };
-        let lines = server_log::values_from_matching_lines(server_log, "truncate dirty", &[LINE]);
-        lines.filter_map(finding).take(MAX_LISTED).collect()
+    fn logged_truncations(&self, store: &Store, server_log: &str) -> Vec<Finding> {
+        earlier_truncation::logged_truncations(store, server_log)
+    }
+
+    fn producer_topic(&self, store: &Store, loss: &Loss) -> Result<Option<String>, ReadError> {
+        producer_topic::of_loss(store, loss)
     }
 
     fn log_copies(&self, store: &Store, options: &RecoveryOptions) -> Result<LogCopies, ReadError> {

@@ -1,0 +1,68 @@
+//! Stores whose broker has already restarted after the damage, and taken traffic.
+
+use crate::support::incidents::{json, operation};
+use crate::support::scratch::{run, stdout};
+use crate::support::steps::{assert_says, run_printed_repair, screen};
+use std::fs;
+
+/// With fillers instead, a real consumer missed 197 intact messages beside the stale entries.
+#[test]
+fn the_repair_leaves_no_stale_entry_and_exports_what_stays_truncated() {
+    let store = operation("rocketmq-restarted-hidden", "").with("--replicas 1");
+    assert_says(
+        &store,
+        &["every topic send again what they sent between 2027-01-08 12:40:"],
+    );
+    assert!(run_printed_repair(&store));
+    assert_eq!(
+        json(&store, "recover")["losses"]["blocking"]
+            .as_u64()
+            .unwrap_or(0),
+        0
+    );
+    let folder = crate::support::steps::incident_folder(&store);
+    let export = fs::read_to_string(folder.join("resend.jsonl")).unwrap();
+    assert!(export.lines().count() >= 765, "{}", export.lines().count());
+    assert!(!export.contains(r#""received""#));
+}
+
+/// The producer's record shows 13 acknowledged messages in that period that the store lacks.
+#[test]
+fn a_truncation_in_the_log_beside_the_store_gets_its_period() {
+    let store = operation("rocketmq-earlier-loss", "");
+    assert_says(
+        &store,
+        &[
+            "send again what they sent between 2027-01-08 12:",
+            "and 2027-01-08 12:46:",
+        ],
+    );
+
+    let log = store.store.with_file_name("logs/rocketmqlogs/store.log");
+    let of_another_broker = fs::read_to_string(&log)
+        .unwrap()
+        .replace("(1236838)", "(1236000)");
+    fs::write(log, of_another_broker).unwrap();
+    assert!(screen(&store).starts_with("Start the broker: no message will be lost."));
+}
+
+#[test]
+fn a_cleaner_that_failed_in_the_last_run_is_a_finding() {
+    let store = operation("kafka-cleaner-dead", "");
+    let output = run(
+        "check --json",
+        store.store.parent().unwrap(),
+        &store.options,
+    );
+    assert!(stdout(&output).contains("k-cleaner-failed"), "{output:?}");
+    assert!(stdout(&output).contains("log.cleaner.dedupe.buffer.size"));
+}
+
+#[test]
+fn nodes_are_compared_by_the_epoch_files_that_their_settings_name() {
+    let store = operation("rocketmq-epoch-file-elsewhere", "");
+    let command = "storescope replicas m/broker.conf s/broker.conf --at 2027-01-02T15:30Z";
+    let output = crate::support::steps::run_in_shell(command, &store.store);
+    assert!(stdout(&output).contains("m/broker.conf"), "{output:?}");
+    assert!(!stdout(&output).contains("no store has the epoch file"));
+}
