@@ -1,18 +1,36 @@
 import java.io.BufferedReader;
 import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.apache.rocketmq.acl.common.AclClientRPCHook;
+import org.apache.rocketmq.acl.common.SessionCredentials;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.SendStatus;
 import org.apache.rocketmq.common.MQVersion;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageQueue;
+import org.apache.rocketmq.remoting.RPCHook;
 import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
 
 /**
@@ -25,6 +43,12 @@ import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
  * the topic still has it. It gets new timestamps. Messages of undecided transactions are skipped,
  * and so are the rows of a saved list that have the member {@code skip}.
  * A third argument names the broker, in place of the {@code brokerName} of each line.
+ * {@code --config} names a properties file with {@code accessKey} and {@code secretKey},
+ * {@code useTLS=true}, and any of the client's {@code tls.*} properties.
+ *
+ * <p>A journal beside FILE makes a second run continue the first. Lines with the member
+ * {@code received}, which every known group has consumed, are sent only with {@code --all}.
+ * {@code --dry-run} only counts.
  */
 public final class ResendRocketMq {
     /** These properties describe an earlier delay, transaction, retry or stored record. */
@@ -47,50 +71,105 @@ public final class ResendRocketMq {
     private ResendRocketMq() {
     }
 
-    public static void main(String[] arguments) throws Exception {
-        if (arguments.length < 2 || arguments.length > 3) {
-            exit("Usage: ResendRocketMq.java NAME_SERVER FILE|- [BROKER_NAME]");
+    public static void main(String[] words) throws Exception {
+        List<String> arguments = new ArrayList<>(List.of(words));
+        boolean isDryRun = arguments.remove("--dry-run");
+        boolean sendsAll = arguments.remove("--all");
+        Properties settings = takeSettings(arguments);
+        if (arguments.size() < 2 || arguments.size() > 3
+            || arguments.stream().anyMatch(word -> word.startsWith("--"))) {
+            exit("Usage: ResendRocketMq.java NAME_SERVER FILE|- [BROKER_NAME]"
+                + " [--config CLIENT.properties] [--dry-run] [--all]");
         }
-        var input = arguments[1].equals("-") ? System.in : new FileInputStream(arguments[1]);
-        DefaultMQProducer producer = new DefaultMQProducer("storescope-resend");
-        producer.setNamesrvAddr(arguments[0]);
-        producer.setSendMsgTimeout(30_000);
-        // The client checks the size before it compresses, so only the broker's limit should apply.
-        producer.setMaxMessageSize(Integer.MAX_VALUE);
-        producer.start();
+        String export = arguments.get(1);
+        var input = export.equals("-") ? System.in : new FileInputStream(export);
+        Journal journal = new Journal(export, isDryRun);
+        DefaultMQProducer producer = isDryRun ? null : start(arguments.get(0), settings);
         long sent = 0;
         long undecided = 0;
         long labelled = 0;
         long compressed = 0;
+        long received = 0;
+        long done = 0;
         try (var lines = new BufferedReader(new InputStreamReader(input, StandardCharsets.UTF_8))) {
             for (String text = lines.readLine(); text != null; text = lines.readLine()) {
                 Map<?, ?> line = parse(text);
-                Object broker = arguments.length == 3 ? arguments[2] : line.get("brokerName");
-                if (line.containsKey("skip")) {
+                Object broker = arguments.size() == 3 ? arguments.get(2) : line.get("brokerName");
+                if (journal.has(text)) {
+                    done++;
+                } else if (line.containsKey("skip")) {
                     labelled++;
                 } else if (line.containsKey("transaction")) {
                     undecided++;
                 } else if (line.containsKey("compressed")) {
                     compressed++;
+                } else if (line.containsKey("received") && !sendsAll) {
+                    received++;
                 } else {
-                    SendStatus status = producer
-                        .send(message(line), (all, message, name) ->
-                            queue(all, message, (String) name, number(line, "queueId")), broker)
-                        .getSendStatus();
-                    if (status != SendStatus.SEND_OK) {
-                        throw new IllegalStateException("The broker answered " + status);
+                    if (producer != null) {
+                        send(producer, line, broker);
+                        journal.add(text);
                     }
                     sent++;
                 }
             }
         } catch (Exception error) {
-            long number = sent + undecided + labelled + compressed + 1;
+            long number = sent + undecided + labelled + compressed + received + done + 1;
             exit("Stopped at line " + number + ". The lines before it are done. " + error
                 + (error.getCause() == null ? "" : "\n" + error.getCause()));
         }
-        producer.shutdown();
-        System.out.println("Sent: " + sent + ". Undecided, skipped: " + undecided
-            + ". Not decompressed, skipped: " + compressed + ". Labelled, skipped: " + labelled);
+        if (producer != null) {
+            producer.shutdown();
+        }
+        System.out.println((isDryRun ? "To send: " : "Sent: ") + sent + ". Undecided, skipped: "
+            + undecided + ". Not decompressed, skipped: " + compressed + ". Labelled, skipped: "
+            + labelled + ". Received by every group, skipped: " + received
+            + ". Sent or saved earlier: " + done);
+    }
+
+    /** Removes {@code --config} and its value from the arguments, and reads that file. */
+    private static Properties takeSettings(List<String> arguments) throws IOException {
+        Properties settings = new Properties();
+        int option = arguments.indexOf("--config");
+        if (option >= 0 && option + 1 < arguments.size()) {
+            arguments.remove(option);
+            try (InputStream file = new FileInputStream(arguments.remove(option))) {
+                settings.load(file);
+            }
+        }
+        return settings;
+    }
+
+    private static DefaultMQProducer start(String nameServer, Properties settings)
+        throws Exception {
+        // The client reads these once, when its classes are loaded.
+        settings.stringPropertyNames().stream().filter(name -> name.startsWith("tls."))
+            .forEach(name -> System.setProperty(name, settings.getProperty(name)));
+        RPCHook credentials = settings.containsKey("accessKey")
+            ? new AclClientRPCHook(new SessionCredentials(
+                settings.getProperty("accessKey"), settings.getProperty("secretKey")))
+            : null;
+        DefaultMQProducer producer = new DefaultMQProducer("storescope-resend", credentials);
+        if (Boolean.parseBoolean(settings.getProperty("useTLS"))) {
+            producer.setUseTLS(true);
+        }
+        producer.setNamesrvAddr(nameServer);
+        producer.setSendMsgTimeout(30_000);
+        // The client checks the size before it compresses, so only the broker's limit should apply.
+        producer.setMaxMessageSize(Integer.MAX_VALUE);
+        producer.start();
+        return producer;
+    }
+
+    private static void send(DefaultMQProducer producer, Map<?, ?> line, Object broker)
+        throws Exception {
+        SendStatus status = producer
+            .send(message(line), (all, message, name) ->
+                queue(all, message, (String) name, number(line, "queueId")), broker)
+            .getSendStatus();
+        if (status != SendStatus.SEND_OK) {
+            throw new IllegalStateException("The broker answered " + status);
+        }
     }
 
     /**
@@ -161,5 +240,71 @@ public final class ResendRocketMq {
     private static void exit(String message) {
         System.err.println(message);
         System.exit(1);
+    }
+
+    /**
+     * Remembers the lines that were sent, by the SHA-256 of their text, in FILE.journal. A line is
+     * noted after its acknowledgement, so a crash repeats at most the one that was in flight.
+     */
+    private static final class Journal {
+        private final Set<String> done = new HashSet<>();
+        private FileChannel file;
+
+        /** Standard input has no journal. A dry run only reads it. */
+        Journal(String export, boolean isDryRun) throws IOException {
+            if (export.equals("-")) {
+                return;
+            }
+            Path path = Path.of(export + ".journal");
+            // storescope lists the messages that a later repair has saved in the second file.
+            read(Path.of(export + ".saved"));
+            if (isDryRun) {
+                read(path);
+                return;
+            }
+            file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.READ,
+                StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
+            if (file.tryLock() == null) {
+                exit("Another run is sending " + export + ".");
+            }
+            // Closing another handle of the file would release the lock.
+            done.addAll(new BufferedReader(Channels.newReader(file, StandardCharsets.ISO_8859_1))
+                .lines().collect(Collectors.toList()));
+            // A crash may have torn the last line.
+            append("");
+        }
+
+        private void read(Path path) throws IOException {
+            if (Files.exists(path)) {
+                done.addAll(Files.readAllLines(path, StandardCharsets.ISO_8859_1));
+            }
+        }
+
+        boolean has(String line) {
+            return done.contains(digest(line));
+        }
+
+        void add(String line) throws IOException {
+            if (file != null) {
+                append(digest(line));
+            }
+        }
+
+        private void append(String text) throws IOException {
+            ByteBuffer bytes = StandardCharsets.ISO_8859_1.encode(text + "\n");
+            while (bytes.hasRemaining()) {
+                file.write(bytes);
+            }
+        }
+
+        private static String digest(String line) {
+            try {
+                byte[] bytes = line.getBytes(StandardCharsets.UTF_8);
+                byte[] hash = MessageDigest.getInstance("SHA-256").digest(bytes);
+                return String.format("%064x", new BigInteger(1, hash));
+            } catch (NoSuchAlgorithmException error) {
+                throw new IllegalStateException(error);
+            }
+        }
     }
 }
