@@ -36,12 +36,14 @@ fn only_the_listed_files_write_to_a_disk() {
         "src/bin/storescope/unfinished_file.rs",
         // This creates the folder of `--save` outside every store, and deletes its own capsules.
         "src/bin/storescope/commands/guard/saved.rs",
+        // This creates the incident folder, whose path has been checked in the same way.
+        "src/bin/storescope/incident/draft.rs",
         // This creates unnamed files in the system's temporary folder.
         "crates/bytes/src/store/disk/mod.rs",
     ];
     assert_absent(&PRODUCT, &writers, &WRITING_CALLS);
     let only_temporary = &WRITING_CALLS[..WRITING_CALLS.len() - 1];
-    assert_absent(&writers[4..], &[], only_temporary);
+    assert_absent(&writers[5..], &[], only_temporary);
 }
 
 #[test]

@@ -7,6 +7,8 @@ mod folder;
 mod guard;
 mod help;
 mod host;
+#[cfg(unix)]
+mod incident_folder;
 #[cfg(target_os = "linux")]
 mod interrupted_repairs;
 mod layouts;
@@ -25,6 +27,7 @@ mod repair_accidents;
 #[cfg(unix)]
 mod repair_from_nodes;
 pub mod screen;
+mod sent_keys;
 #[cfg(unix)]
 mod snapshots;
 mod text_input;

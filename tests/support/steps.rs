@@ -3,7 +3,7 @@
 use super::incidents::json;
 use super::scratch::{Scratch, stdout};
 use serde_json::Value;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
 /// Returns the text of `recover` up to its basis, on one line.
@@ -46,8 +46,19 @@ pub fn run_printed_repair(store: &Scratch) -> bool {
     let Some(output) = run_printed(store, "repair") else {
         return false;
     };
-    assert!(store.folder.path().join("undo.zip").exists(), "{output:?}");
+    assert!(stdout(&output).contains("undo.zip"), "{output:?}");
+    assert!(incident_folder(store).join("undo.zip").exists());
     true
+}
+
+/// Returns the only incident folder beside the store.
+pub fn incident_folder(store: &Scratch) -> PathBuf {
+    let entries = std::fs::read_dir(store.folder.path())
+        .unwrap()
+        .map(|it| it.unwrap().path());
+    let folders = Vec::from_iter(entries.filter(|path| path.join("incident.json").exists()));
+    assert_eq!(folders.len(), 1, "{folders:?}");
+    folders[0].clone()
 }
 
 /// Returns the user messages that all problems lose as it is, and after the steps.

@@ -27,6 +27,7 @@
 //! | [`prediction`] | The question about a sample whose result is hidden. |
 //! | [`explained_log`] | The explanation of a log without its store. |
 //! | [`text`] | An outcome as lines of text for the command line. |
+//! | [`incident`] | The files of an incident folder, its record, and the steps that remain. |
 //! | [`report`] | The evidence as a document, and repair scripts. |
 //! | [`capsule`] | Small files with the evidence, which open in place of the store. |
 //! | [`protocol`] | The messages between the page and its workers. |
@@ -45,6 +46,7 @@ pub mod essay;
 pub mod explained_log;
 #[cfg(test)]
 pub(crate) mod fixture;
+pub mod incident;
 pub mod layout;
 pub mod navigation;
 pub mod prediction;

@@ -170,14 +170,16 @@ impl CommonArgs {
     /// Prints a text result. Lines are wrapped on a terminal. In a pipe or file, each sentence
     /// stays on one line for `grep`.
     pub fn print_wrapped_text(&self, lines: Vec<String>, status: u8) -> ExitCode {
+        self.print_result_lines(self.wrapped(lines), status)
+    }
+
+    /// Wraps the lines of a text result for a terminal.
+    pub fn wrapped(&self, lines: Vec<String>) -> Vec<String> {
         match terminal::terminal_width().filter(|_| self.output.is_none() && !self.json) {
-            Some(width) => {
-                let wrapped = lines
-                    .iter()
-                    .flat_map(|line| super::wrap::wrap_line(line, width));
-                self.print_result_lines(wrapped, status)
-            }
-            None => self.print_result_lines(lines, status),
+            Some(width) => (lines.iter())
+                .flat_map(|line| super::wrap::wrap_line(line, width))
+                .collect(),
+            None => lines,
         }
     }
 }

@@ -9,6 +9,7 @@ use super::store_options::names_the_store;
 use super::stream;
 use super::terminal::{print_error, queue_note};
 use super::undo_path;
+use crate::incident;
 use std::path::PathBuf;
 use storescope::types::{OpenedStore, Store};
 use storescope_engine::Analysis;
@@ -90,29 +91,49 @@ fn prepare(
 
 /// Returns how a suggested command names the store of `args`.
 pub fn invocation(args: &CommonArgs, opened: &OpenedStore) -> Invocation {
-    // A pipe cannot be read a second time, and a capsule is not the store.
-    let name = |path: &PathBuf| match is_stream(path) || opened.capsule.is_some() {
+    let mut invocation = undo_path::with_existing_outputs(Invocation {
+        undo_file: undo_path::for_store(args),
+        ..invocation_of_paths(args)
+    });
+    // A capsule is not the store.
+    if opened.capsule.is_some() {
+        let paths = invocation
+            .paths
+            .iter_mut()
+            .chain(&mut invocation.other_stores);
+        paths.for_each(|path| Invocation::PLACEHOLDER.clone_into(path));
+    }
+    if invocation.paths == [Invocation::PLACEHOLDER] {
+        invocation.paths = store_placeholders(&opened.findings);
+    }
+    invocation.may_gain_directories |= has_misplaced_log(opened);
+    invocation.is_archived =
+        opened.capsule.is_none() && args.paths.iter().all(|path| path.is_file());
+    if opened.capsule.is_none() && args.paths.iter().all(|path| path.is_dir()) {
+        invocation.incident = Some(incident::place_for_steps(args, invocation.output_folder()));
+    }
+    invocation
+}
+
+/// Returns the part of the [`invocation`] that the arguments alone decide.
+pub fn invocation_of_paths(args: &CommonArgs) -> Invocation {
+    // A pipe cannot be read a second time.
+    let name = |path: &PathBuf| match is_stream(path) {
         true => Invocation::PLACEHOLDER.to_owned(),
         false => path.to_string_lossy().into_owned(),
     };
     let options = args.store_options.as_chunks().0.iter().cloned();
-    let mut paths: Vec<_> = args.paths.iter().map(name).collect();
-    if paths == [Invocation::PLACEHOLDER] {
-        paths = store_placeholders(&opened.findings);
-    }
-    undo_path::with_existing_outputs(Invocation {
-        paths,
+    Invocation {
+        paths: args.paths.iter().map(name).collect(),
         other_stores: args.other_stores.iter().flatten().map(name).collect(),
         options: options.map(|[option, value]| (option, value)).collect(),
         is_named_by_settings: names_the_store(&args.store_options, &args.paths),
-        may_gain_directories: has_misplaced_log(opened)
-            || (args.host.as_ref()).is_some_and(|host| host.paths().len() > args.paths.len()),
+        may_gain_directories: (args.host.as_ref())
+            .is_some_and(|host| host.paths().len() > args.paths.len()),
         is_full: args.depth.full,
         is_quick: args.depth.quick,
-        is_archived: opened.capsule.is_none() && args.paths.iter().all(|path| path.is_file()),
-        undo_file: undo_path::for_store(args),
         ..Invocation::default()
-    })
+    }
 }
 
 /// Returns true if the input has no store, but what `storescope summary` has written.

@@ -134,7 +134,7 @@ impl<'f> ResultWriter<'f> {
 }
 
 /// Exits after a write error. A closed pipe (`| head`) is not a failure.
-fn exit_on_write_error(error: &io::Error, status: u8) -> ! {
+pub fn exit_on_write_error(error: &io::Error, status: u8) -> ! {
     if error.kind() == io::ErrorKind::BrokenPipe {
         print_notes();
         process::exit(status.into());

@@ -23,16 +23,16 @@ pub fn for_nodes(args: &CommonArgs) -> String {
     let folder = args.nodes.suggested_undo_folder();
     let is_remote = args.nodes.addresses.iter().any(|node| node.host.is_some());
     match args.startup_options().at.filter(|_| is_remote) {
-        Some(time) => {
-            let time = numbers::time(time);
-            let digits = time.chars().filter(char::is_ascii_digit);
-            format!(
-                "{folder}-{}",
-                digits.take("YYYYMMDDhhmmss".len()).collect::<String>()
-            )
-        }
+        Some(time) => format!("{folder}-{}", time_digits(time)),
         None => unused(args, &args.nodes.local_paths(), folder, ""),
     }
+}
+
+/// Returns a time in UTC for a file name.
+pub fn time_digits(time_ms: i64) -> String {
+    let time = numbers::time(time_ms);
+    let digits = time.chars().filter(char::is_ascii_digit);
+    digits.take("YYYYMMDDhhmmss".len()).collect()
 }
 
 /// Tells `invocation` which lists and exports exist where its commands write theirs.
@@ -64,7 +64,8 @@ fn is_name_of_sent_export(name: &str) -> bool {
     stem.is_some_and(|stem| STEMS.contains(&stem.trim_end_matches(is_number)))
 }
 
-fn unused(args: &CommonArgs, stores: &[PathBuf], stem: &str, extension: &str) -> String {
+/// Returns a name that is not taken, in the nearest folder outside the `stores`.
+pub fn unused(args: &CommonArgs, stores: &[PathBuf], stem: &str, extension: &str) -> String {
     let is_outside = |above: &String| {
         let path = format!("{above}{stem}{extension}");
         ensure_outside_stores(stores, Path::new(&path), args.language).is_ok()

@@ -69,12 +69,34 @@ impl Analysis {
         }
         let recovery = self.startup(progress)?.clone();
         self.set_scope(self.scope.for_report_or_capsule(&recovery.outcome));
+        let is_full = self.scope.whole_log || !recovery.outcome.has_large_log();
+        self.collect_evidence(is_full, shows_checksums, progress)
+    }
+
+    /// Packs the answers on which the advice rests into a redacted capsule. Unlike
+    /// [`Self::capsule`], this neither checks the store nor searches for further plans.
+    pub fn capsule_of_advice(
+        &self,
+        created_ms: i64,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<PackedCapsule, SimulationError> {
+        let evidence = self.collect_evidence(false, false, progress)?;
+        Ok(PackedCapsule::redacted(self.store(), evidence, created_ms))
+    }
+
+    /// The check and the checksums are included only if `is_full`.
+    fn collect_evidence(
+        &self,
+        is_full: bool,
+        shows_checksums: bool,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Evidence, SimulationError> {
+        let recovery = self.startup(progress)?.clone();
         let assessment = self.assessment(progress)?;
         // An answer that a failed read prevents is left out. The outcome is completed last, so that
         // its findings name every such read.
         let is_assessed = assessment.plans.is_ok();
         let is_readable = recovery.outcome.end.kind != EndKind::Unreadable;
-        let is_full = self.scope.whole_log || !recovery.outcome.has_large_log();
         let damage = if is_assessed && is_full {
             Some(self.damage(progress)?.clone())
         } else {

@@ -4,23 +4,26 @@ use super::Analysis;
 use crate::SimulationError;
 use serde::Deserialize;
 use std::collections::HashSet;
-use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
 use storescope_bytes::decode::num::u64_of;
 use storescope_model::Progress;
 use storescope_model::broker::salvage::{ExportSelection, ExportSummary};
 use storescope_model::result::advice::AdvisedAction;
+use storescope_model::result::losses::{Loss, Slot};
 
 /// The members of an exported line that do not describe its content.
 #[derive(Deserialize)]
 pub struct ExportedLine {
-    topic: String,
+    pub(super) topic: String,
     #[serde(alias = "queueId")]
     partition: i32,
     #[serde(alias = "physicalOffset")]
     offset: i64,
     /// A truncated log assigns its offsets again, so the time is part of the identity.
     #[serde(alias = "storeTimestamp")]
-    timestamp: Option<i64>,
+    pub(super) timestamp: Option<i64>,
+    #[serde(rename = "uniqKey")]
+    pub(super) uniq_key: Option<String>,
     transaction: Option<String>,
     #[serde(default)]
     compressed: bool,
@@ -31,11 +34,34 @@ impl ExportedLine {
         serde_json::from_str(line).ok()
     }
 
-    fn identity(&self) -> (u64, i64, Option<i64>) {
-        let hasher = BuildHasherDefault::<DefaultHasher>::default();
-        let log = hasher.hash_one((&self.topic, self.partition));
-        (log, self.offset, self.timestamp)
+    /// Returns where the message is stored, as [`position_of`] does for a loss.
+    pub(super) fn position(&self, has_partitions: bool) -> Position {
+        (has_partitions.then(|| self.identity().0), self.offset)
     }
+
+    fn identity(&self) -> (u64, i64, Option<i64>) {
+        (
+            hash_of((&self.topic, self.partition)),
+            self.offset,
+            self.timestamp,
+        )
+    }
+}
+
+/// The hash of a partition with an offset in it, or only an offset in the commit log.
+pub(super) type Position = (Option<u64>, i64);
+
+pub(super) fn position_of(loss: &Loss) -> Option<Position> {
+    match loss.slot {
+        Slot::Queue { .. } => Some((None, loss.physical_offset?)),
+        Slot::Partition { partition, offset } => {
+            Some((Some(hash_of((&loss.topic, partition))), offset))
+        }
+    }
+}
+
+pub(super) fn hash_of(value: impl Hash) -> u64 {
+    BuildHasherDefault::<DefaultHasher>::default().hash_one(value)
 }
 
 /// Recognises the messages that an export already has.
@@ -46,6 +72,10 @@ impl ExportedSet {
     /// Returns true if the message is new.
     pub fn insert(&mut self, message: &ExportedLine) -> bool {
         self.0.insert(message.identity())
+    }
+
+    pub fn contains(&self, message: &ExportedLine) -> bool {
+        self.0.contains(&message.identity())
     }
 
     /// Adds the message of a line that an export has just written.
@@ -66,27 +96,25 @@ impl ExportedSet {
         if !has_repair && diagnosis.action() != AdvisedAction::Repair {
             return Ok(None);
         }
-        let selection = ExportSelection {
-            only_lost: true,
-            ..ExportSelection::default()
-        };
         let remove_still_lost = &mut |line: &str| {
             if let Some(message) = ExportedLine::parse(line) {
                 self.0.remove(&message.identity());
             }
         };
         let repaired = analysis.after_repair(progress)?;
-        repaired.export(&selection, remove_still_lost, progress)?;
+        repaired.export(&super::incident::only_lost(), remove_still_lost, progress)?;
         Ok(Some(u64_of(self.0.len())))
     }
 }
 
-/// Exports the messages of all `selections`, apart from those that were `seen` before.
+/// Exports the messages of all `selections`, apart from those that were `seen` before. They
+/// go to `write`, and into `written` if it is given.
 pub fn export_each_once(
     analysis: &Analysis,
     selections: &[ExportSelection],
     mut seen: ExportedSet,
     write: &mut dyn FnMut(&str),
+    mut written: Option<&mut ExportedSet>,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<ExportSummary, SimulationError> {
     let may_repeat = selections.len() > 1 || !seen.0.is_empty();
@@ -96,6 +124,7 @@ pub fn export_each_once(
         let write_if_new = &mut |line: &str| {
             let message = may_repeat.then(|| ExportedLine::parse(line)).flatten();
             let Some(message) = message.filter(|message| !seen.insert(message)) else {
+                written.iter_mut().for_each(|set| set.insert_line(line));
                 return write(line);
             };
             for (count, applies) in [

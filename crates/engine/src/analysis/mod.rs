@@ -10,6 +10,7 @@
 //! | `evidence` | Collects all answers for a report or a capsule. |
 //! | `export` | Exports each message once, across filters and files. |
 //! | `guard` | Judges an unattended startup, without searching for plans. |
+//! | `incident` | Lists what stays lost under a plan, for an incident folder. |
 //! | `intact_messages` | Compares the intact messages before and after a plan. |
 //! | `log_map` | Finds the extent and the kind of the damage in each log. |
 //! | `log_window` | Reads and counts the records in a part of a log. |
@@ -20,6 +21,7 @@
 //! | `quick` | Answers without the old files of a large log, before all of it is read. |
 //! | `what_if` | Compares a scenario with the startup. |
 //! | `repaired` | Analyses the store that a plan produces. |
+//! | `sent` | Finds the messages of a producer's own record that no consumer can read. |
 //! | `summary_files` | Finds and reads the summaries of nodes. |
 
 mod assessment;
@@ -29,6 +31,7 @@ pub(crate) mod diagnosis;
 mod evidence;
 pub mod export;
 mod guard;
+pub mod incident;
 mod intact_messages;
 mod log_map;
 mod log_window;
@@ -39,6 +42,7 @@ mod open;
 mod partition_times;
 mod quick;
 mod repaired;
+pub mod sent;
 pub(crate) mod summary_files;
 mod what_if;
 

@@ -17,6 +17,7 @@ use storescope_model::broker::{BadRequest, RecoveryOptions};
 use storescope_model::contents::loss_table::LossTable;
 use storescope_model::contents::repaired::RepairedStartup;
 use storescope_model::edit::{self, Edit};
+use storescope_model::result::losses::Loss;
 use storescope_model::result::outcome::{Fate, FileFate};
 use storescope_model::result::plan::Plan;
 
@@ -132,16 +133,29 @@ impl Analysis {
         if diagnosis.steps().iter().all(|step| step.repair().is_none()) {
             return Ok(None);
         }
-        let repaired = self.after_repair(progress)?;
-        let startup = repaired.startup(progress)?;
+        self.after_repair(progress)?
+            .as_repaired_startup(&mut |_| {}, progress)
+            .map(Some)
+    }
+
+    /// Returns the startup of this analysis, which follows a plan. `visit` receives its losses.
+    pub(super) fn as_repaired_startup(
+        &self,
+        visit: &mut dyn FnMut(Loss),
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<RepairedStartup, SimulationError> {
+        let startup = self.startup(progress)?;
         let (mut outcome, mut table) = (startup.outcome.clone(), LossTable::default());
-        let visit = &mut |loss| table.add(&loss, &startup.outcome.map.clock);
-        outcome.losses = repaired.visit_losses(startup, visit, progress)?;
-        let forecast = (repaired.options.at).and_then(|time_ms| repaired.retention(time_ms));
+        let visit = &mut |loss| {
+            table.add(&loss, &startup.outcome.map.clock);
+            visit(loss);
+        };
+        outcome.losses = self.visit_losses(startup, visit, progress)?;
+        let forecast = (self.options.at).and_then(|time_ms| self.retention(time_ms));
         outcome.mark_expiring_files(&forecast.unwrap_or_default().files);
         let mut losses = table.map;
-        repaired.complete_map(&mut losses)?;
-        Ok(Some(RepairedStartup { outcome, losses }))
+        self.complete_map(&mut losses)?;
+        Ok(RepairedStartup { outcome, losses })
     }
 
     /// Returns the directories that `plan` changes, and the settings that point the broker at their

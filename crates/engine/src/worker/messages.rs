@@ -20,31 +20,29 @@ impl StoreSession {
         file: &mut impl Write,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<ExportSummary, WorkerError> {
-        write_export(export, earlier, file, |export, seen, write| {
-            let session = if export.is_after_repair {
+        let mut written = ExportedSet::default();
+        let ignores_repair =
+            !export.is_after_repair && export.selections.iter().all(|it| it.only_lost);
+        let mut summary = write_export(export, earlier, file, |each, seen, write| {
+            let session = if each.is_after_repair {
                 self.repaired(progress)?
             } else {
                 &mut *self
             };
-            let (analysis, selections) = (&session.analysis, &export.selections);
-            let ignores_repair =
-                !export.is_after_repair && selections.iter().all(|it| it.only_lost);
-            let mut written = ExportedSet::default();
-            let write = &mut |line: &str| {
-                write(line);
-                if ignores_repair {
-                    written.insert_line(line);
-                }
+            let remembered = (ignores_repair && std::ptr::eq(each, export)).then_some(&mut written);
+            let (analysis, selections) = (&session.analysis, &each.selections);
+            Ok(export_each_once(
+                analysis, selections, seen, write, remembered, progress,
+            )?)
+        })?;
+        if ignores_repair && summary.exported > 0 {
+            summary.saved_by_repair = match written.count_saved_by_repair(&self.analysis, progress)
+            {
+                Ok(saved) => saved.map_or(SavedByRepair::NoRepair, SavedByRepair::Messages),
+                Err(_) => SavedByRepair::Unknown,
             };
-            let mut summary = export_each_once(analysis, selections, seen, write, progress)?;
-            if ignores_repair && summary.exported > 0 {
-                summary.saved_by_repair = match written.count_saved_by_repair(analysis, progress) {
-                    Ok(saved) => saved.map_or(SavedByRepair::NoRepair, SavedByRepair::Messages),
-                    Err(_) => SavedByRepair::Unknown,
-                };
-            }
-            Ok(summary)
-        })
+        }
+        Ok(summary)
     }
 
     /// Writes every row of the list of messages that has `filter`.
@@ -78,6 +76,7 @@ pub(super) fn export_messages_of_nodes(
             &export.selections,
             seen,
             write,
+            None,
             progress,
         )?)
     })

@@ -22,6 +22,8 @@ pub(super) enum Block {
     SmallPrint(Sentence),
     Headline(Tone, Sentence),
     Heading(&'static str),
+    /// A heading that has a name from the store.
+    NamedHeading(String),
     Paragraph(Sentence),
     /// Free text written by the report's author. It is escaped, and only its line breaks affect the
     /// layout.

@@ -36,6 +36,7 @@ fn render_block(block: &Block) -> String {
             )
         }
         Block::Heading(text) => format!("<h2>{}</h2>", escape_html(text)),
+        Block::NamedHeading(text) => format!("<h2>{}</h2>", escape_html(text)),
         Block::Paragraph(text) => format!("<p>{}</p>", render_sentence(text)),
         Block::Prose(text) => render_prose(text),
         Block::List(items) => render_list("ul", items),

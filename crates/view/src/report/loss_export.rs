@@ -2,8 +2,9 @@
 //! the export is never redacted.
 
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 use std::borrow::Cow;
-use storescope_model::result::losses::{Loss, LossKind};
+use storescope_model::result::losses::{Loss, LossFate, LossKind};
 
 /// The format of an export of lost messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -47,6 +48,41 @@ impl ExportFormat {
 /// spreadsheet does not read them as numbers or dates, which it would round or reformat.
 pub fn spreadsheet_row(loss: &Loss) -> String {
     csv_row(loss, spreadsheet_cell)
+}
+
+/// Formats an acknowledged message that no consumer can read. The CSV has `key` before the usual
+/// columns, and `exported` after them.
+pub fn sent_row(
+    format: ExportFormat,
+    is_for_spreadsheet: bool,
+    key: &str,
+    loss: Option<&Loss>,
+    is_exported: bool,
+) -> String {
+    // An earlier startup has truncated a message that is exported, but is no loss of this one.
+    let fate = if is_exported {
+        LossFate::Cut.as_str()
+    } else {
+        "absent"
+    };
+    if format == ExportFormat::Json {
+        let mut row = serde_json::json!({ "key": key, "fate": fate, "exported": is_exported });
+        if let (Some(row), Value::Object(members)) = (row.as_object_mut(), serde_json::json!(loss))
+        {
+            row.extend(members);
+        }
+        return row.to_string();
+    }
+    let escape = if is_for_spreadsheet {
+        spreadsheet_cell
+    } else {
+        csv_cell
+    };
+    let cells = loss.map_or_else(
+        || format!(",,,{fate},,,,,,,,,,"),
+        |loss| csv_row(loss, escape),
+    );
+    format!("{},{cells},{is_exported}", escape(key))
 }
 
 /// The number of digits that a spreadsheet keeps. It rounds longer numbers.

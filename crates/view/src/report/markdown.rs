@@ -50,6 +50,7 @@ fn render_block(options: &ReportOptions, block: &Block) -> Option<String> {
         Block::Metadata(items) => render_metadata(options, items),
         Block::Headline(_, headline) => format!("**{}**", render_text(&headline.to_string())),
         Block::Heading(heading) => format!("## {heading}"),
+        Block::NamedHeading(heading) => format!("## {}", render_text(heading)),
         Block::Paragraph(text) | Block::SmallPrint(text) => render_sentence(text),
         Block::Prose(prose) => render_prose(prose),
         Block::List(items) => join_lines(

@@ -5,6 +5,7 @@
 //! | `first_page` | what happened, what it costs and what to do, for any reader |
 //! | `operator` | the commands, the plan and the basis |
 //! | `appendix`, [`consequences`] | losses, consumers, plans, findings, steps, files and settings |
+//! | `closing` | the report of an incident folder |
 //! | `cluster` | the report of several nodes |
 //! | `document` | the blocks that the first page and the appendix consist of |
 //! | `html`, `markdown` | lay out the blocks |
@@ -22,6 +23,7 @@
 //! result.
 
 mod appendix;
+mod closing;
 mod cluster;
 pub mod consequences;
 mod document;
@@ -36,6 +38,7 @@ mod picture;
 mod saved_picture;
 pub mod script;
 
+pub use closing::{advised_steps, closing_report};
 pub use cluster::cluster_report;
 pub(crate) use cluster::{redact_comparison, restore_comparison};
 pub use picture::Figure;
@@ -154,7 +157,7 @@ fn render(
     options: &ReportOptions,
     mut figures: Vec<FigureRecords>,
 ) -> String {
-    prepare_evidence(&mut outcomes, &mut figures, options);
+    prepare_evidence(&mut outcomes, &mut figures, options.with_names);
     let context = || ReportContext::new(&outcomes, options, &figures);
     match options.format {
         Format::Html => html::render(&context().build_document_blocks(), options),
@@ -164,12 +167,13 @@ fn render(
     }
 }
 
-/// Reduces the evidence to what a report may show, and adds the advice.
+/// Reduces the evidence to what a report may show, and adds the advice. Returns the aliases if it
+/// has redacted the evidence.
 fn prepare_evidence(
     (evidence, repaired): &mut Outcomes,
     figures: &mut [FigureRecords],
-    options: &ReportOptions,
-) {
+    with_names: bool,
+) -> Option<Aliases> {
     // A report does not include the broker's in-memory state.
     evidence.outcome.state = None;
     // The findings from opening the store come before those of its recovery.
@@ -177,8 +181,8 @@ fn prepare_evidence(
     open_findings.retain(|finding| !evidence.outcome.findings.contains(finding));
     evidence.outcome.findings.splice(0..0, open_findings);
     remove_unused_inputs(evidence);
-    if !options.with_names {
-        let aliases = &mut Aliases::default();
+    let mut aliases = (!with_names).then(Aliases::default);
+    if let Some(aliases) = &mut aliases {
         evidence.redact(aliases);
         repaired.apply(aliases);
         for (_, records) in figures {
@@ -190,6 +194,7 @@ fn prepare_evidence(
         &evidence.outcome,
         evidence.plans.as_deref(),
     ));
+    aliases
 }
 
 /// Removes the files that recovery does not read from the list of input files.
@@ -208,7 +213,18 @@ fn remove_unused_inputs(evidence: &mut Evidence) {
 }
 
 /// Renders the evidence as one JSON object, with its sentences in English.
-fn render_json(mut evidence: Evidence, options: &ReportOptions) -> String {
+fn render_json(evidence: Evidence, options: &ReportOptions) -> String {
+    let json = format!(
+        "{:#}",
+        serde_json::Value::Object(json_members(evidence, options))
+    );
+    escape_control_keeping_lines(&json).into_owned()
+}
+
+fn json_members(
+    mut evidence: Evidence,
+    options: &ReportOptions,
+) -> serde_json::Map<String, serde_json::Value> {
     text::fill_sentences(&mut evidence.outcome);
     text::fill_finding_sentences(&mut evidence.first_hour);
     if let Some(check) = &mut evidence.checked {
@@ -234,12 +250,10 @@ fn render_json(mut evidence: Evidence, options: &ReportOptions) -> String {
     ];
     // A part that was not computed is left out, because an empty list would claim that there are no
     // losses.
-    let root: serde_json::Map<_, _> = members
+    members
         .into_iter()
         .filter_map(|(name, value)| Some((name.to_owned(), value?)))
-        .collect();
-    let json = format!("{:#}", serde_json::Value::Object(root));
-    escape_control_keeping_lines(&json).into_owned()
+        .collect()
 }
 
 /// The inputs of all renderers of a report.

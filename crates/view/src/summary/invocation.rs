@@ -31,6 +31,10 @@ pub struct Invocation {
     /// True if only a copy of the store can be repaired.
     pub is_archived: bool,
     pub undo_file: String,
+    /// It is `None` unless the store is a folder of this host. The steps then list and export the
+    /// lost messages by commands of their own.
+    #[serde(default)]
+    pub incident: Option<IncidentPlace>,
     /// The names of the lists and exports beside the undo file, which no command may replace.
     #[serde(default)]
     pub existing_outputs: Vec<String>,
@@ -41,6 +45,22 @@ pub struct Invocation {
     pub is_named_by_settings: bool,
     /// True if a step may add to those directories, so that `recover` must take them from the file.
     pub may_gain_directories: bool,
+}
+
+/// Where the commands of the steps put the incident folder.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct IncidentPlace {
+    pub folder: String,
+    /// True if `repair` finds a safe place without `--incident`.
+    pub has_default: bool,
+    /// True if the folder already has this stop of the broker.
+    pub exists: bool,
+}
+
+impl IncidentPlace {
+    pub(super) fn option(&self) -> String {
+        format!("--incident {}", shell_word(&self.folder))
+    }
 }
 
 impl Default for Invocation {
@@ -55,6 +75,7 @@ impl Default for Invocation {
             is_named_by_settings: false,
             may_gain_directories: false,
             undo_file: "undo.zip".to_owned(),
+            incident: None,
             existing_outputs: Vec::new(),
             earlier_exports: Vec::new(),
         }
@@ -215,9 +236,11 @@ impl Invocation {
             (Subject::Version, VERSION_TO_FILL_IN),
         ];
         let settling = settling.iter().filter(|(it, _)| unsettled.contains(it));
-        let target = match self.is_archived {
-            true => "--copy repaired".to_owned(),
-            false => format!("--in-place --undo {}", shell_word(&self.undo_file)),
+        let target = match &self.incident {
+            _ if self.is_archived => "--copy repaired".to_owned(),
+            Some(place) if place.has_default => "--in-place".to_owned(),
+            Some(place) => format!("--in-place {}", place.option()),
+            None => format!("--in-place --undo {}", shell_word(&self.undo_file)),
         };
         let arguments = (number.as_deref().into_iter())
             .chain(settling.map(|(_, option)| *option))

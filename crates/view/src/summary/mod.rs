@@ -11,6 +11,7 @@ mod conditions;
 mod consequence;
 mod cost_labels;
 mod drawback;
+mod folder_steps;
 mod further_costs;
 pub mod happened;
 mod headline;
@@ -46,13 +47,13 @@ pub use hypothetical::{
     edited_notice, edited_notice_from_findings, is_edited, is_saved_past, past_notice, past_startup,
 };
 pub use incident::Incident;
-pub use invocation::{Invocation, ShellCommand};
+pub use invocation::{IncidentPlace, Invocation, ShellCommand};
 pub use known::config_wanted;
 pub(crate) use known::{lacks_config, lacks_rest_of_store};
 pub use placeholders::{describe_placeholders, store_placeholders};
 pub use problems::ListedCause;
 pub(crate) use step::steps_for_findings;
-pub use step::{DescribedStep, step};
+pub use step::{DescribedStep, StepPurpose, step};
 pub use step_exports::{StepExport, step_exports};
 
 use super::Tone;
@@ -499,14 +500,8 @@ impl<'r> SummaryContext<'r> {
     }
 
     /// Joins clauses with commas, and the last one with a conjunction.
-    fn join_clauses(&self, mut clauses: Vec<String>) -> String {
-        let last = clauses.pop().unwrap_or_default();
-        if clauses.is_empty() {
-            return last;
-        }
-        let first = clauses.join(self.language.text(keys::HAPPENED_COMMA));
-        self.language
-            .plain(keys::INCIDENT_AND, &facts! { first = first, last = last })
+    fn join_clauses(&self, clauses: Vec<String>) -> String {
+        join_clauses(clauses, self.language)
     }
 
     fn advised_plan(&self) -> Option<&'r Plan> {
@@ -584,4 +579,14 @@ pub(crate) fn amount(n: u64, is_lower_bound: bool, language: Language) -> Facts 
 fn join_sentences(parts: impl IntoIterator<Item = Sentence>) -> Option<Sentence> {
     let all = parts.into_iter().fold(Sentence::default(), Sentence::then);
     Some(all).filter(|all| !all.is_empty())
+}
+
+/// Joins clauses with commas and a final "and".
+pub(crate) fn join_clauses(mut clauses: Vec<String>, language: Language) -> String {
+    let last = clauses.pop().unwrap_or_default();
+    if clauses.is_empty() {
+        return last;
+    }
+    let first = clauses.join(language.text(keys::HAPPENED_COMMA));
+    language.plain(keys::INCIDENT_AND, &facts! { first = first, last = last })
 }

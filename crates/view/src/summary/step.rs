@@ -26,9 +26,21 @@ pub struct DescribedStep {
     /// When the order does not apply, and what to do then. An answer has it among its notes.
     pub otherwise: Sentence,
     pub starts_broker: bool,
+    pub purpose: StepPurpose,
     pub commands: Vec<ShellCommand>,
     /// The indexes of the problems that it is for.
     pub problems: Vec<usize>,
+}
+
+/// The steps that an incident folder completes or replaces.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum StepPurpose {
+    /// It lists or exports the lost messages.
+    SaveLosses,
+    Repair,
+    Resend,
+    #[default]
+    Other,
 }
 
 impl DescribedStep {

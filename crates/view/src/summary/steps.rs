@@ -1,9 +1,10 @@
 //! Words the steps for one store, each with its commands.
 
+use super::folder_steps::FolderSteps;
 use super::invocation::{AFTER_REPAIR, ShellCommand};
 use super::names::list_names;
 use super::step::{step, steps_for_kind};
-use super::{CommandEffect, DescribedStep, SummaryContext, join_sentences};
+use super::{CommandEffect, DescribedStep, StepPurpose, SummaryContext, join_sentences};
 use crate::browse::message_export::ExportRequest;
 use crate::results::plans;
 use crate::results::verdict::order_without_plans;
@@ -30,9 +31,14 @@ pub(super) fn describe_steps(
         steps,
         sent_exports: context.invocation.earlier_exports.clone(),
     };
+    let folder = FolderSteps::new(context, steps, words.has_reserve());
     let mut described = Vec::new();
     for step in steps {
         let mut parts = words.describe(step);
+        if let Some(folder) = &folder {
+            parts = folder.reword(step, parts, || words.why_no_repair_saves());
+            words.sent_exports.extend(folder.export_of(step));
+        }
         parts.retain(|part| !part.sentence.is_empty());
         let caveat = words.limit_of_retention_value(step);
         let last = parts.pop().map(|last| last.with_reason(caveat));
@@ -41,12 +47,23 @@ pub(super) fn describe_steps(
             words.separate_from_sent_exports(step, command);
         }
         described.extend(parts.into_iter().map(|part| DescribedStep {
-            problems: step.problems.clone(),
+            problems:
+                (folder.as_ref()).map_or_else(|| step.problems.clone(), |it| it.problems_of(step)),
             starts_broker: step.starts_broker(),
+            purpose: purpose_of(step),
             ..part
         }));
     }
     described
+}
+
+fn purpose_of(step: &AdvisedStep) -> StepPurpose {
+    match step.kind {
+        StepKind::Resend => StepPurpose::Resend,
+        _ if step.repair().is_some() => StepPurpose::Repair,
+        _ if step.lists_losses() || step.exports_losses() => StepPurpose::SaveLosses,
+        _ => StepPurpose::Other,
+    }
 }
 
 /// Returns the text `key` above its `command`. Its prose names the command instead.
@@ -91,6 +108,12 @@ fn unconsumed_losses(context: &SummaryContext<'_>) -> Option<u64> {
     let losses = losses.filter(|_| is_covered && !resends)?;
     // The count would include the messages that a replica sends again.
     (losses.unconsumed()).filter(|n| *n == 0 || losses.refetched_user_messages() == 0)
+}
+
+/// Returns true if the step for `finding` has an `export` command.
+pub(super) fn has_own_export(finding: &Finding) -> bool {
+    let line = Language::English.find(&FindingText::OwnCommand.key(&finding.id));
+    line.is_some_and(|line| line.starts_with("export"))
 }
 
 fn plain(sentence: Sentence) -> DescribedStep {
@@ -181,7 +204,12 @@ impl StepWords<'_> {
             },
             StepKind::Start => self.text(keys::FIX_START),
             StepKind::ChooseFirstOffsets => self.text(keys::FIX_FIRST_OFFSETS),
-            StepKind::Resend => self.resend(),
+            StepKind::Resend => {
+                return [self.resend()]
+                    .into_iter()
+                    .chain(self.resend_overwritten())
+                    .collect();
+            }
             StepKind::RewriteCompacted => self.rewrite_compacted(step),
         };
         vec![one]
@@ -355,14 +383,23 @@ impl StepWords<'_> {
         };
         let facts = unconsumed.map(|n| facts! { n = n }).unwrap_or_default();
         let list = self.run(key, facts, "losses", &options);
+        if key == keys::FIX_LIST_LOSSES {
+            return list.with_reason(self.why_no_repair_saves());
+        }
+        list
+    }
+
+    /// Says that no repair prevents the losses, if none was found.
+    fn why_no_repair_saves(&self) -> Sentence {
+        let context = self.context;
+        // Beside a step that repairs something else, "no repair" would read as a contradiction.
+        let has_repair = context.diagnosis.action() != AdvisedAction::Start
+            || context.saved_by_unverified_repair() > 0
+            || context.applied_plan().is_some();
         match context.losses.readable {
-            _ if key != keys::FIX_LIST_LOSSES => list,
-            _ if context.diagnosis.action() != AdvisedAction::Start => list,
-            _ if context.saved_by_unverified_repair() > 0 => list,
-            // Beside a step that repairs something else, "no repair" would read as a contradiction.
-            _ if context.applied_plan().is_some() => list,
-            0 => list.with_reason(context.text(keys::FIX_BEYOND_REPAIR)),
-            _ => list.with_reason(context.text(keys::FIX_NO_KNOWN_REPAIR)),
+            _ if has_repair => Sentence::default(),
+            0 => context.text(keys::FIX_BEYOND_REPAIR),
+            _ => context.text(keys::FIX_NO_KNOWN_REPAIR),
         }
     }
 
@@ -406,6 +443,18 @@ impl StepWords<'_> {
         let reasons = join_sentences(with_earlier.into_iter().chain(reasons));
         self.text(keys::FIX_RESEND)
             .with_reason(reasons.unwrap_or_default())
+    }
+
+    /// Returns the period of the messages that an earlier truncation has lost for good. No list
+    /// has them.
+    fn resend_overwritten(&self) -> Option<DescribedStep> {
+        let mut findings = (self.context.diagnosis.problems().iter()).flat_map(|it| &it.findings);
+        let truncation = findings
+            .find(|it| it.id == ids::TRUNCATED_EARLIER && it.facts.contains_key("until"))?;
+        Some(plain(
+            self.context
+                .sentence(keys::FIX_RESEND_OVERWRITTEN, &truncation.facts),
+        ))
     }
 
     fn rewrite_compacted(&self, step: &AdvisedStep) -> DescribedStep {

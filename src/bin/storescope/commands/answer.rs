@@ -11,7 +11,7 @@ use textwrap::core::display_width;
 
 /// Longer lines are hard to read, even where the terminal has room for them.
 const MAX_COLUMNS: usize = 100;
-const LABEL_COLUMNS: usize = 10;
+pub const LABEL_COLUMNS: usize = 10;
 /// Further causes are only counted, unless `--verbose` is given.
 const MAX_CAUSES: usize = 5;
 

@@ -118,7 +118,7 @@ impl<'s> ClusterScreen<'s> {
     /// Prints the screen, or its JSON with the members of `more`.
     pub fn print(&self, status: u8, more: serde_json::Value) -> ExitCode {
         if !self.args.json {
-            return self.args.print_result_lines(self.lines(), status);
+            return crate::styled::print_answer(self.args, self.lines(), status);
         }
         let mut json = self.json();
         for (name, value) in more.as_object().into_iter().flatten() {

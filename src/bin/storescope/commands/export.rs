@@ -114,14 +114,10 @@ fn print_messages(
     let mut output = args.result_writer(EXIT_OK);
     let ignores_repair = own.lost && !own.startup.after_repair;
     let mut written = ExportedSet::default();
-    let write = &mut |line: &str| {
-        output.write_line(line);
-        if ignores_repair {
-            written.insert_line(line);
-        }
-    };
+    let write = &mut |line: &str| output.write_line(line);
+    let remembered = ignores_repair.then_some(&mut written);
     let exported = with_streaming_progress(args, |progress| {
-        export_each_once(analysis, &selections, seen, write, progress)
+        export_each_once(analysis, &selections, seen, write, remembered, progress)
     });
     let summary = match exported {
         Ok(summary) => summary,

@@ -7,8 +7,10 @@ use crate::exit::{EXIT_OK, fail};
 use crate::input::open_store;
 use crate::output_options::KeptOutputOption;
 use crate::progress::with_streaming_progress;
+use crate::sent_keys::SentKeys;
 use crate::store_options::StoreArgs;
 use crate::terminal::{ResultWriter, queue_note};
+use std::path::PathBuf;
 use std::process::ExitCode;
 use storescope_advice::Status;
 use storescope_engine::Analysis;
@@ -24,6 +26,7 @@ const DETAILS: &str = "\
 Examples:
   storescope losses /data/store
   storescope losses /data/store --after-repair --user-messages --csv --excel -o lost.csv
+  storescope losses /data/store --sent acknowledged-keys.txt
 
 Use --after-repair before you repair, and with the same replicas: a repaired store no longer shows
 what it has lost.
@@ -48,6 +51,9 @@ pub struct LossesArgs {
     /// List only lost user messages: no internal, aborted or expired ones
     #[arg(long)]
     user_messages: bool,
+    /// List the keys or message IDs of this file, one on each line, that no consumer can read
+    #[arg(long, value_name = "FILE")]
+    sent: Option<PathBuf>,
     #[command(flatten)]
     startup: AfterRepairOptions,
     #[command(flatten)]
@@ -60,12 +66,26 @@ impl LossesArgs {
     pub fn run(self, language: Language) -> Result<ExitCode, String> {
         let mut args = self.startup.resolve(self.store.clone(), language)?;
         (args.json, args.is_data) = (self.json, export_format(&self).is_some());
+        args.other_inputs.extend(self.sent.clone());
+        let sent = self
+            .sent
+            .as_deref()
+            .map(|path| SentKeys::read(path, language))
+            .transpose()?;
         args.output = self.output.admit(&args)?;
         let analysis = open_store(&mut args)?;
         Ok(self
             .startup
-            .run_on_losses(&args, &analysis, |analysis, outcome| {
-                print_losses(&self, &args, analysis, outcome)
+            .run_on_losses(&args, &analysis, |analysis, outcome| match &sent {
+                Some(_) if !analysis.opened().has_all_bytes() => {
+                    fail("--sent needs the store itself, because a capsule has no keys")
+                }
+                Some(sent) if outcome.end.is_loaded() => {
+                    let format = (export_format(&self), self.excel);
+                    sent.print_missing(&args, analysis, format)
+                        .unwrap_or_else(|error| fail(&error))
+                }
+                _ => print_losses(&self, &args, analysis, outcome),
             }))
     }
 }

@@ -107,5 +107,5 @@ fn print_answer(args: &CommonArgs, analysis: Analysis, only_commands: bool) -> E
         // Only `--verbose` lists every finding, including those about ignored input.
         note_ignored_input(args, &outcome);
     }
-    args.print_wrapped_text(lines, status)
+    crate::styled::print_answer(args, args.wrapped(lines), status)
 }

@@ -1,10 +1,12 @@
 //! The `report` command writes an incident report as HTML, Markdown, JSON or SVG.
 
+use super::answer::Layout;
 use super::replicas::{compare, find_nodes, with_comparison};
 use crate::args::{CommonArgs, DepthOptions};
 use crate::clock::now_ms;
 use crate::companion_files::picture_path;
-use crate::exit::fail;
+use crate::exit::{EXIT_OK, fail};
+use crate::incident::{Draft, Folder, IntendedStart, is_incident_folder};
 use crate::input::{note_about_other_stores, note_ignored_input, open_store, report_unreadable};
 use crate::node_address::ConnectionOptions;
 use crate::output_file::{OutputFile, written_note};
@@ -18,19 +20,23 @@ use std::process::ExitCode;
 use storescope::types::SimulationError;
 use storescope_advice::Status;
 use storescope_engine::Analysis;
-use storescope_language::Language;
+use storescope_language::{Language, keys};
 use storescope_model::contents::replicas::ReplicaComparison;
 use storescope_model::result::outcome::EndKind;
+use storescope_model::result::plan::Plan;
 use storescope_view::cluster::shared::{ClusterStartup, SharedCluster};
+use storescope_view::incident;
 use storescope_view::report::consequences::AuthorNotes;
 use storescope_view::report::{self, Format, ReportOptions};
 
 const DETAILS: &str = "\
 Examples:
   storescope report /data/store -o report.html
+  storescope report storescope-incident-20261226031500 --no-redact -o closing.md
   storescope report k1:/data k2:/data k3:/data -o report.html
 
-The exit status is that of `recover`, or for several nodes that of `replicas`.";
+The exit status is that of `recover`, or for several nodes that of `replicas`. For an incident
+folder it is 0.";
 
 /// Write an incident report as .html, .md, .json or .svg
 #[derive(clap::Args)]
@@ -43,6 +49,9 @@ pub struct ReportArgs {
     /// Keep the names of topics, groups and directories
     #[arg(long)]
     no_redact: bool,
+    /// Instead of -o: save what the store loses without a repair in this incident folder
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["output", "no_redact", "words"])]
+    incident: Option<PathBuf>,
     /// A TOML file with your own summary, impact, timeline and next
     #[arg(long, value_name = "FILE", hide_short_help = true)]
     words: Option<PathBuf>,
@@ -65,10 +74,28 @@ impl ReportArgs {
         let mut typed = self.store.clone().resolve(grouping, language)?;
         typed.depth = self.depth;
         typed.other_inputs.extend(self.words.clone());
+        if let Some(folder) = &self.incident {
+            if has_nodes {
+                return Err("--incident is for the store of one node".to_owned());
+            }
+            return Ok(write_incident(typed, folder).unwrap_or_else(|error| fail(&error)));
+        }
         if has_nodes {
             typed.connect_with(&self.connection)?;
         }
+        // The report may be written into the incident folder.
+        let folder = Folder::at(&typed.path);
+        let is_closing = !has_nodes && is_incident_folder(&folder.path);
+        if is_closing {
+            typed.paths = vec![folder.path.join(incident::CAPSULE)];
+        }
         let files = ReportFiles::admit(&self, &typed)?;
+        if is_closing {
+            return Ok(match folder.open(language) {
+                Ok(incident) => files.write(incident, report::closing_report, EXIT_OK),
+                Err(error) => fail(&error),
+            });
+        }
         if has_nodes {
             return Ok(with_comparison(&typed, |comparison| {
                 let status = Status::of_replicas(comparison).code();
@@ -85,6 +112,34 @@ impl ReportArgs {
         };
         Ok(written.unwrap_or_else(|error| fail(&error.to_string())))
     }
+}
+
+/// Writes the incident folder of a store whose files stay as they are, and prints what remains.
+fn write_incident(mut args: CommonArgs, path: &Path) -> Result<ExitCode, String> {
+    let (folder, _) = Folder::choose(&args, Some(path), None)?;
+    args.needs.local_commands = true;
+    let analysis = open_store(&mut args)?;
+    let outcome = with_read_progress(|progress| analysis.outcome(progress));
+    let outcome = outcome.map_err(|error| error.to_string())?;
+    let plans = analysis
+        .plans(&mut drop)
+        .map_err(|error| error.to_string())?;
+    let keeps_files = |plan: &&Plan| plan.steps().all(|edit| edit.path().is_none());
+    let plan = Plan::best_local(plans)
+        .filter(keeps_files)
+        .or(Plan::unrepaired(plans));
+    let plan = plan.filter(|plan| plan.expect.starts);
+    let plan = plan.ok_or(args.language.text(keys::CLOSING_ERROR_NO_STARTUP))?;
+    let index = plans.iter().position(|it| it == plan).unwrap_or(0);
+    let start = IntendedStart {
+        plan,
+        index,
+        undo: None,
+    };
+    Draft::new(&folder, &args, &analysis, &start)?.publish()?;
+    let status = analysis.with_diagnosis(&outcome, |it| it.diagnosis.status().code());
+    let lines = folder.close(&args, |_| {})?.lines(&Layout::new(&args));
+    Ok(args.print_result_lines(lines, status))
 }
 
 fn report_of_nodes(comparison: ReplicaComparison, options: &ReportOptions) -> String {

@@ -14,8 +14,8 @@ use storescope_language::Language;
 const DETAILS: &str = "\
 Examples:
   storescope repair /data/store --dry-run
-  storescope repair /data/store --in-place --undo /other-disk/undo.zip
-  storescope repair /data/store --revert /other-disk/undo.zip
+  storescope repair /data/store --in-place
+  storescope repair /data/store --revert storescope-incident-20261226031500
   storescope repair /data/store --copy /other-disk/store
   storescope repair --all-nodes k1:/data k2:/data k3:/data --in-place --undo undo
 
@@ -38,13 +38,16 @@ pub struct RepairArgs {
     /// Write a repaired copy into this new or empty folder
     #[arg(long, value_name = "DIR")]
     copy: Option<String>,
-    /// Repair the store itself; needs --undo
+    /// Repair the store itself, after saving an undo file and what stays lost
     #[arg(long)]
     in_place: bool,
-    /// With --in-place: first save what changes in this new file, outside the store
-    #[arg(long, value_name = "FILE")]
+    /// With --in-place: save those in this folder [default: a new one here]
+    #[arg(long, value_name = "DIR", conflicts_with = "all_nodes")]
+    incident: Option<PathBuf>,
+    /// With --in-place: put the undo file here, and the folder beside it
+    #[arg(long, value_name = "FILE", hide_short_help = true)]
     undo: Option<String>,
-    /// Restore the store from this undo file
+    /// Restore the store from this incident folder or undo file
     #[arg(long, value_name = "FILE")]
     revert: Option<String>,
     /// With --revert: accept changed file times
@@ -77,7 +80,7 @@ pub enum Mode {
     Print,
     /// Write a repaired copy into this folder.
     Copy(PathBuf),
-    /// Repair the store itself, with this undo file.
+    /// Repair the store itself, with this undo file. An empty path leaves it to the incident folder.
     InPlace(PathBuf),
     /// Restore the store from this undo file. If that is forced, other files may have new times.
     Revert { undo: PathBuf, is_forced: bool },
@@ -108,7 +111,7 @@ impl RepairArgs {
         };
         (args.needs.local_commands, args.needs.faster_plans) = (true, self.plan.is_some());
         if !self.all_nodes {
-            return Ok(super::run(args, &mode, self.plan));
+            return Ok(super::run(args, mode, self.plan, self.incident.as_deref()));
         }
         args.connect_with(&self.connection)?;
         if self.plan.is_some() {
@@ -124,6 +127,7 @@ impl RepairArgs {
         let is_forced = self.force;
         let mode = match (copy, self.in_place, undo, revert) {
             (.., None) if is_forced => Err("--force is for --revert FILE"),
+            (_, false, ..) if self.incident.is_some() => Err("--incident is for --in-place"),
             (Some(""), ..) | (_, _, Some(""), _) | (.., Some("")) => {
                 Err("--copy, --undo and --revert take a path that is not empty")
             }
@@ -134,13 +138,14 @@ impl RepairArgs {
                 undo: file.into(),
                 is_forced,
             }),
+            (None, true, None, None) if !self.all_nodes => Ok(Mode::InPlace(PathBuf::new())),
             (None, true, None, None) => {
-                Err("--in-place needs --undo FILE, a new file outside the store")
+                Err("--all-nodes --in-place needs --undo DIR, a new folder outside the stores")
             }
             (None, false, Some(_), None) => {
                 Err("--undo is for --in-place; to undo a repair, use --revert FILE")
             }
-            _ => Err("give only one of --copy DIR, --in-place --undo FILE and --revert FILE"),
+            _ => Err("give only one of --copy DIR, --in-place and --revert FILE"),
         };
         let mode = match (mode, self.dry_run) {
             (Ok(Mode::Revert { .. }), true) => Err("--dry-run cannot show what --revert would do"),

@@ -8,6 +8,7 @@ mod args;
 mod choice;
 mod failure;
 mod in_place;
+mod incident;
 mod interruption;
 mod promise;
 mod report;
@@ -20,6 +21,7 @@ mod uncopied;
 use super::recovery::run_after_startup;
 use crate::args::CommonArgs;
 use crate::exit::usage_error;
+use crate::incident::{Draft, Folder};
 use crate::input::{OtherNodes, note_unfinished_repair, open_with_other_nodes};
 use crate::marks::RepairKind;
 use crate::output_file::{ensure_outside_stores, folder_of};
@@ -54,16 +56,33 @@ enum Ending {
     Written(Box<RepairResult>),
 }
 
-/// Runs the command in the mode that the options select. `plan` is the number of `--plan`.
-fn run(args: CommonArgs, mode: &Mode, plan: Option<usize>) -> ExitCode {
+/// Runs the command in the mode that the options select. `plan` is the number of `--plan`, and
+/// `named_folder` the value of `--incident`.
+fn run(
+    args: CommonArgs,
+    mut mode: Mode,
+    plan: Option<usize>,
+    named_folder: Option<&Path>,
+) -> ExitCode {
+    let mut folder = None;
+    if let Mode::InPlace(undo) = &mode {
+        match incident::locate(&args, undo, named_folder) {
+            Ok((own, undo)) => (folder, mode) = (Some(own), Mode::InPlace(undo)),
+            Err(error) => return failure::report(&args, &mode, error),
+        }
+    }
+    let (mode, folder) = (&mode, folder.as_ref());
     let mut disk = HostDisk::default();
     let notes_about_arguments = note_count();
-    let status = match dispatch(&args, mode, plan, &mut disk) {
+    let status = match dispatch(&args, mode, (plan, folder), &mut disk) {
         Ok(Ending::Printed(status)) => status,
         Ok(Ending::Written(written)) => {
             discard_notes_after(notes_about_arguments);
             let assessment = written.assess(&args, &mut disk);
-            Report::new(&args, &written.promise).print_written(&written, assessment)
+            let is_verified = assessment.1.is_ok();
+            let closing = folder.and_then(|it| incident::close_repaired(it, &args, is_verified));
+            (Report::new(&args, &written.promise).with_closing(closing))
+                .print_written(&written, assessment)
         }
         Err(error) => {
             if error.is_store_changed {
@@ -92,16 +111,16 @@ fn run(args: CommonArgs, mode: &Mode, plan: Option<usize>) -> ExitCode {
 fn dispatch(
     args: &CommonArgs,
     mode: &Mode,
-    plan: Option<usize>,
+    (plan, folder): (Option<usize>, Option<&Folder>),
     disk: &mut HostDisk,
 ) -> Result<Ending> {
     if matches!(mode, Mode::InPlace(_) | Mode::Revert { .. }) {
         failure::expect_changes(args, mode)?;
     }
     match mode {
-        Mode::Print => with_plan(args, plan, false, |chosen| chosen.print()),
+        Mode::Print => with_plan(args, (plan, None), false, |chosen| chosen.print()),
         Mode::Copy(folder) => repair_copy(args, disk, folder, plan),
-        Mode::InPlace(undo_path) => repair_in_place(args, disk, undo_path, plan),
+        Mode::InPlace(undo_path) => repair_in_place(args, disk, undo_path, (plan, folder)),
         Mode::Revert { undo, is_forced } => revert(args, disk, undo, *is_forced),
     }
 }
@@ -118,7 +137,7 @@ fn repair_copy(
     failure::expect_copy(args, &destination)?;
     ensure_outside_input(args, &destination)?;
     let listing = list_before_analysis(args)?;
-    with_plan(args, plan, true, |chosen| {
+    with_plan(args, (plan, None), true, |chosen| {
         chosen.copy(disk, &listing, &destination)
     })
 }
@@ -129,13 +148,11 @@ fn repair_in_place(
     args: &CommonArgs,
     disk: &mut HostDisk,
     undo_path: &Path,
-    plan: Option<usize>,
+    (plan, folder): (Option<usize>, Option<&Folder>),
 ) -> Result<Ending> {
-    named_folders(args)?;
-    ensure_outside_input(args, undo_path)?;
     let Some(earlier) = SavedRepair::of_earlier_run(args, undo_path)? else {
         let listing = list_before_analysis(args)?;
-        return with_plan(args, plan, true, |mut chosen| {
+        return with_plan(args, (plan, folder), true, |mut chosen| {
             let locked = chosen.lock(disk, &listing, undo_path)?;
             write_in_place(chosen.args, locked, chosen.promise)
         });
@@ -145,7 +162,9 @@ fn repair_in_place(
         return Err(Error::at(keys::REPAIR_ERROR_OF_ALL_NODES, undo_path));
     }
     if !earlier.has_begun()? {
-        return with_plan(args, plan, true, |chosen| chosen.repeat(disk, &earlier));
+        return with_plan(args, (plan, folder), true, |chosen| {
+            chosen.repeat(disk, &earlier)
+        });
     }
     let number = earlier.promise.number;
     if plan.is_some_and(|asked| asked != number) {
@@ -154,6 +173,12 @@ fn repair_in_place(
     }
     let locked = earlier.lock(disk, Direction::Complete)?;
     write_in_place(args, locked, earlier.promise)
+}
+
+/// Gives the incident folder its files, now that the repair is certain to begin.
+fn publish(draft: Option<Draft>, locked: Locked<'_>) -> Result<Locked<'_>> {
+    draft.map_or(Ok(()), Draft::publish).map_err(Error::other)?;
+    Ok(locked)
 }
 
 fn write_in_place(args: &CommonArgs, locked: Locked<'_>, promise: Promise) -> Result<Ending> {
@@ -165,20 +190,30 @@ fn write_in_place(args: &CommonArgs, locked: Locked<'_>, promise: Promise) -> Re
     ))))
 }
 
-/// Restores the store from an undo file.
-fn revert(
-    args: &CommonArgs,
-    disk: &mut HostDisk,
-    undo_path: &Path,
-    is_forced: bool,
-) -> Result<Ending> {
-    let earlier = SavedRepair::open(args, undo_path)?;
-    let links = links(&earlier.location, &earlier.undo)?;
-    let locked = earlier.lock(disk, Direction::Revert { is_forced })?;
-    let written = locked.write(RepairKind::InPlace)?;
-    commit(disk, &earlier, written.verify(Ok(()))?, None)?;
-    let status = Report::new(args, &earlier.promise).print_reverted(&links, written.other_change);
-    Ok(Ending::Printed(status))
+/// Restores the store from an undo file, or from those of an incident folder.
+fn revert(args: &CommonArgs, disk: &mut HostDisk, path: &Path, is_forced: bool) -> Result<Ending> {
+    let mut last = None;
+    for undo_path in incident::undo_files(args, path)? {
+        let mut revert_one = || {
+            let earlier = SavedRepair::open(args, &undo_path)?;
+            let links = links(&earlier.location, &earlier.undo)?;
+            let locked = earlier.lock(disk, Direction::Revert { is_forced })?;
+            let written = locked.write(RepairKind::InPlace)?;
+            commit(disk, &earlier, written.verify(Ok(()))?, None)?;
+            Ok::<_, Error>((earlier.promise, links, written.other_change))
+        };
+        let reverted = revert_one();
+        last = Some(match last {
+            Some(_) => reverted.map_err(Error::after_changes)?,
+            None => reverted?,
+        });
+        incident::note_reverted(args, &undo_path);
+    }
+    let (promise, links, other_change) =
+        last.ok_or_else(|| Error::at(keys::CLOSING_ERROR_NO_UNDO, path))?;
+    Ok(Ending::Printed(
+        Report::new(args, &promise).print_reverted(&links, other_change),
+    ))
 }
 
 /// Ends the transaction of a saved repair, or of its revert. After one of all nodes, `equal` is the
@@ -220,7 +255,7 @@ fn list_before_analysis(args: &CommonArgs) -> Result<Listing> {
 /// Analyses the store, and runs `action` on the chosen plan if that changes any file.
 fn with_plan(
     typed: &CommonArgs,
-    plan: Option<usize>,
+    (plan, folder): (Option<usize>, Option<&Folder>),
     will_write: bool,
     action: impl FnOnce(Chosen<'_>) -> Result<Ending>,
 ) -> Result<Ending> {
@@ -240,8 +275,12 @@ fn with_plan(
         let promise = Promise::of(&analysis, &choice)?;
         if choice.plan.steps().all(|step| step.path().is_none()) {
             let uncopied = uncopied::find(&args, &analysis, &other_nodes);
-            let status = Report::new(&args, &promise).print_unchanged(&choice, uncopied);
-            return Ok(Ending::Printed(status));
+            let closing = match folder {
+                Some(folder) => incident::save_unrepaired(folder, &args, &analysis, &choice)?,
+                None => None,
+            };
+            let report = Report::new(&args, &promise).with_closing(closing);
+            return Ok(Ending::Printed(report.print_unchanged(&choice, uncopied)));
         }
         let release = promise.release.as_deref();
         action(Chosen {
@@ -251,6 +290,7 @@ fn with_plan(
             target: Target::locate(&args, &analysis, choice.plan, release)?,
             choice,
             promise,
+            folder,
         })
     };
     let mut ending = None;
@@ -272,6 +312,8 @@ struct Chosen<'a> {
     choice: Choice<'a>,
     promise: Promise,
     target: Target<'a>,
+    /// Where a repair in place first saves what stays lost.
+    folder: Option<&'a Folder>,
 }
 
 impl Chosen<'_> {
@@ -319,6 +361,7 @@ impl Chosen<'_> {
         undo: &Path,
     ) -> Result<Locked<'d>> {
         self.complete_promise()?;
+        let draft = self.draft_of_folder(undo)?;
         let repair = NewRepair {
             target: &self.target,
             plan: self.choice.plan,
@@ -329,7 +372,13 @@ impl Chosen<'_> {
             promise: &self.promise,
             analysed,
         };
-        repair.lock(disk, undo)
+        publish(draft, repair.lock(disk, undo)?)
+    }
+
+    fn draft_of_folder(&self, undo: &Path) -> Result<Option<Draft>> {
+        let draft =
+            |folder| incident::draft(folder, self.args, self.analysis, &self.choice, Some(undo));
+        self.folder.map(draft).transpose()
     }
 
     /// Applies a repair whose undo file exists, although the store is unchanged. The options may
@@ -340,11 +389,9 @@ impl Chosen<'_> {
             let error = Error::at(keys::REPAIR_ERROR_OTHER_REPAIR, earlier.undo.path());
             return Err(error.then_text(keys::REPAIR_ERROR_UNDO_KEPT));
         }
-        write_in_place(
-            self.args,
-            earlier.lock(disk, Direction::Complete)?,
-            self.promise,
-        )
+        let draft = self.draft_of_folder(earlier.undo.path())?;
+        let locked = publish(draft, earlier.lock(disk, Direction::Complete)?)?;
+        write_in_place(self.args, locked, self.promise)
     }
 
     /// Counts the intact messages, unless the plan cannot be applied in place.

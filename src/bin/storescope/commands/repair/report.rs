@@ -8,7 +8,9 @@ use super::settings::{PathSettings, Replacement};
 use super::target::Target;
 use super::uncopied::{self, Remaining, UncopiedLog};
 use crate::args::CommonArgs;
+use crate::commands::answer::Layout;
 use crate::exit::{EXIT_NEEDS_ATTENTION, EXIT_OK, attention_status};
+use crate::incident::Closing;
 use crate::store_writer::links::Link;
 use crate::store_writer::{Error, Step, UndoFile, shown};
 use crate::terminal::{queue_note, terminal_width};
@@ -37,6 +39,7 @@ pub struct Report<'a> {
     is_verified: bool,
     uncopied: Vec<UncopiedLog>,
     unready_nodes: Vec<String>,
+    closing: Option<Closing>,
 }
 
 impl<'a> Report<'a> {
@@ -51,7 +54,19 @@ impl<'a> Report<'a> {
             is_verified: false,
             uncopied: Vec::new(),
             unready_nodes: Vec::new(),
+            closing: None,
         }
+    }
+
+    /// Makes the report name the incident folder, and end with the steps that remain.
+    pub fn with_closing(self, closing: Option<Closing>) -> Self {
+        Self { closing, ..self }
+    }
+
+    /// Returns true if the folder's steps take the place of the advice. That advice would count and
+    /// save the losses a second time.
+    fn continues_steps(&self) -> bool {
+        (self.closing.iter()).any(|closing| closing.has_losses && closing.has_startup)
     }
 
     /// Prints the result for a plan that changes no file.
@@ -60,6 +75,11 @@ impl<'a> Report<'a> {
         choice: &Choice<'_>,
         uncopied: Result<Remaining, Error>,
     ) -> ExitCode {
+        if !is_complete(&uncopied) || has_unready_nodes(&uncopied) {
+            self.closing
+                .iter_mut()
+                .for_each(|it| it.has_startup = false);
+        }
         if !is_complete(&uncopied) {
             self.add_text(keys::REPAIR_NOTHING_COPIED, facts! {});
             self.add_plan_settings();
@@ -85,7 +105,7 @@ impl<'a> Report<'a> {
             },
             facts! {},
         );
-        if choice.number == BEST_PLAN_NUMBER {
+        if choice.number == BEST_PLAN_NUMBER && (is_open || !self.continues_steps()) {
             self.add_sentence(&choice.advice);
             self.lines
                 .extend(commands.map(|command| format!("  {command}")));
@@ -174,8 +194,12 @@ impl<'a> Report<'a> {
                 self.add_next_steps(keys::REPAIR_NEXT_KEEP_UNDO, keys::REPAIR_NEXT_INSPECT);
             }
         }
-        if let Some(recovered) = recovered {
-            self.add_advice(recovered);
+        match recovered {
+            Some(recovered) => self.add_advice(recovered),
+            None => self
+                .closing
+                .iter_mut()
+                .for_each(|it| it.has_startup = false),
         }
         let action = self.advice.as_ref().map(|advice| advice.action);
         let is_ready = action == Some(AdvisedAction::Start) && self.unready_nodes.is_empty();
@@ -272,7 +296,12 @@ impl<'a> Report<'a> {
         let summary = summary(&outcome, Some(&plans), &[], language);
         // `recover` knows neither the original nor the other nodes, so it cannot overrule them.
         let may_start = is_complete(&uncopied) && !has_unready_nodes(&uncopied);
-        if self.is_verified && may_start || summary.action != AdvisedAction::Start {
+        let is_ready = self.is_verified && may_start && summary.action == AdvisedAction::Start;
+        // No step may start a broker that is not ready.
+        if let Some(closing) = self.closing.as_mut().filter(|_| !is_ready) {
+            closing.has_startup = false;
+        }
+        if is_ready && !self.continues_steps() || summary.action != AdvisedAction::Start {
             self.lines.push(String::new());
             self.add_text(keys::REPAIR_ADVICE, facts! {});
             let warnings = summary.warnings.iter().map(|warning| &warning.short);
@@ -413,8 +442,11 @@ impl<'a> Report<'a> {
     }
 
     /// Prints the report as text or JSON.
-    fn finish(self, status: u8) -> ExitCode {
+    fn finish(mut self, status: u8) -> ExitCode {
         if !self.args.json {
+            let layout = Layout::new(self.args);
+            self.lines
+                .extend(self.closing.iter().flat_map(|it| it.lines(&layout)));
             return self.args.print_result_lines(self.lines, status);
         }
         let mut answer = serde_json::json!({
@@ -426,6 +458,9 @@ impl<'a> Report<'a> {
             "uncopied": self.uncopied,
             "unreadyNodes": self.unready_nodes,
         });
+        if let Some(closing) = &self.closing {
+            answer["incident"] = closing.path.to_string_lossy().into();
+        }
         // The advice knows only one node, so its "start" would be wrong while another is not ready.
         let is_wrong = |advice: &Advice| {
             advice.action == AdvisedAction::Start && !self.unready_nodes.is_empty()

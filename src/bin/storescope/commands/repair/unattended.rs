@@ -2,12 +2,14 @@
 
 use super::choice::Choice;
 use super::in_place::SavedRepair;
+use super::incident;
 use super::promise::Promise;
 use super::result::{RepairResult, WrittenTo};
 use super::target::Target;
 use super::{Chosen, Result, ensure_new_path_outside_input, list_before_analysis};
 use crate::args::CommonArgs;
 use crate::clock::now_ms;
+use crate::incident::Folder;
 use crate::input::OtherNodes;
 use crate::marks::RepairKind;
 use crate::output_file::folder_of;
@@ -55,6 +57,9 @@ impl Repairer {
         };
         let promise = Promise::of(analysis, &choice)?;
         let target = Target::locate(args, analysis, choice.plan, promise.release.as_deref())?;
+        let loses = promise.user_lost.is_some_and(|lost| lost > 0);
+        let folder = loses.then(|| Folder::choose(args, None, Some(folder_of(&undo))));
+        let folder = folder.transpose().map_err(Error::other)?.map(|it| it.0);
         let mut chosen = Chosen {
             args,
             analysis,
@@ -62,13 +67,20 @@ impl Repairer {
             choice,
             promise,
             target,
+            folder: None,
         };
         let disk = &mut HostDisk::default();
+        let draft = |folder| incident::draft(folder, args, analysis, &chosen.choice, Some(&undo));
+        let draft = folder.as_ref().map(draft).transpose()?;
         let mut locked = chosen.lock(disk, &self.analysed?, &undo)?;
         before_writing();
         side_files::create_folder(locked.disk(), folder_of(&undo))?;
-        let written = locked.write(RepairKind::Unattended)?;
-        verify(args, disk, written, chosen.promise).map(|()| undo)
+        let written = super::publish(draft, locked)?.write(RepairKind::Unattended)?;
+        let verified = verify(args, disk, written, chosen.promise);
+        if let Some(folder) = &folder {
+            incident::close_repaired(folder, args, verified.is_ok());
+        }
+        verified.map(|()| undo)
     }
 }
 
@@ -86,10 +98,13 @@ pub fn complete(args: &CommonArgs, undo: &Path) -> Result<()> {
     if versions.is_some_and(|(planned, installed)| !planned.ends_with(installed)) {
         return Err(Error::at(keys::REPAIR_ERROR_OTHER_VERSION, undo));
     }
+    let (folder, _) = Folder::choose(&args, None, Some(folder_of(undo))).map_err(Error::other)?;
     let disk = &mut HostDisk::default();
     let locked = earlier.lock(disk, Direction::Complete)?;
     let written = locked.write(RepairKind::Unattended)?;
-    verify(&args, disk, written, earlier.promise)
+    let verified = verify(&args, disk, written, earlier.promise);
+    incident::close_repaired(&folder, &args, verified.is_ok());
+    verified
 }
 
 fn verify(

@@ -1,0 +1,100 @@
+//! The steps that are left once the incident folder exists, and any repair is done.
+
+use super::{IncidentRecord, LOST, RESEND, program_name};
+use crate::summary::{DescribedStep, ShellCommand, StepPurpose, step};
+use storescope_language::escape::shell_word;
+use storescope_language::{Language, keys};
+use storescope_model::facts;
+
+/// Continues the `advised` steps for the store as it was. With the path of the `folder`, the step
+/// that sends the messages has its command.
+pub fn remaining_steps(
+    advised: &[DescribedStep],
+    record: &IncidentRecord,
+    folder: Option<&str>,
+    language: Language,
+) -> Vec<DescribedStep> {
+    let follows_advice = matches!(record.starts.as_slice(), [only] if only.is_advised);
+    let mut parts = advised.rsplit(|step| step.purpose == StepPurpose::Repair);
+    let mut steps = parts
+        .next()
+        .filter(|_| follows_advice)
+        .unwrap_or_default()
+        .to_vec();
+    steps.retain(|step| step.purpose != StepPurpose::SaveLosses);
+    // A journal shows that the broker has started.
+    if record.total(|topic| topic.exported.sent) > 0 {
+        let start = steps.iter().position(|step| step.starts_broker);
+        steps.drain(..start.map_or(0, |index| index.saturating_add(1)));
+    }
+    let resend = steps
+        .iter()
+        .position(|it| it.purpose == StepPurpose::Resend);
+    let replaced = resend.map_or(steps.len()..steps.len(), |at| at..at.saturating_add(1));
+    steps.splice(replaced, steps_for_lists(record, folder, language));
+    steps
+}
+
+fn steps_for_lists(
+    record: &IncidentRecord,
+    folder: Option<&str>,
+    language: Language,
+) -> Vec<DescribedStep> {
+    let path = |name: &str| folder.map_or(name.to_owned(), |folder| format!("{folder}/{name}"));
+    let [resend, lost] = [RESEND, LOST].map(path);
+    let for_count = |key, n: u64, file: &str| {
+        (n > 0).then(|| language.sentence(key, &facts! { n = n, file = file.to_owned() }))
+    };
+    let command = folder.map(|_| {
+        let (jars, placeholder) = if record.has_partitions {
+            ("$KAFKA_HOME/libs", "BOOTSTRAP_SERVER")
+        } else {
+            ("$ROCKETMQ_HOME/lib", "NAME_SERVER")
+        };
+        let program = path(program_name(record.has_partitions));
+        let arguments = [
+            &program,
+            record.address.as_deref().unwrap_or(placeholder),
+            &resend,
+        ];
+        let java = format!("java -cp \"{jars}/*\"");
+        ShellCommand::of_tool(
+            [java]
+                .into_iter()
+                .chain(arguments.map(shell_word))
+                .collect(),
+        )
+    });
+    let pending = for_count(
+        keys::CLOSING_STEP_RESEND,
+        record.total(|it| it.exported.pending),
+        &resend,
+    );
+    let earlier = (!record.earlier_exports.is_empty()).then(|| {
+        let facts = facts! { files = record.earlier_exports.join(", ") };
+        language.sentence(keys::CLOSING_STEP_EARLIER, &facts)
+    });
+    let others = [
+        earlier,
+        for_count(
+            keys::CLOSING_STEP_HELD,
+            record.total(|it| it.exported.held),
+            &resend,
+        ),
+        for_count(
+            keys::CLOSING_STEP_GONE,
+            record.total(|it| it.gone.saturating_sub(it.gone_consumed)),
+            &lost,
+        ),
+    ];
+    let others = others
+        .into_iter()
+        .flatten()
+        .map(|text| step(text, Vec::new(), []));
+    let resend = pending.map(|text| step(text, Vec::new(), command));
+    let purpose = StepPurpose::Resend;
+    let steps = resend.into_iter().chain(others);
+    steps
+        .map(|step| DescribedStep { purpose, ..step })
+        .collect()
+}

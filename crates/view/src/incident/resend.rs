@@ -1,0 +1,66 @@
+//! Says what has become of each line of `resend.jsonl`. The resend programs decide in the same way.
+
+use serde::de::IgnoredAny;
+use serde::{Deserialize, Serialize};
+use sha2::{Digest, Sha256};
+use std::collections::HashSet;
+use storescope_bytes::decode::hex;
+
+/// Identifies a line in the journal: the SHA-256 of its text, in hex.
+pub fn line_digest(line: &str) -> String {
+    hex(&Sha256::digest(line))
+}
+
+/// The exported messages of one topic. Each counts once.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ResendCounts {
+    pub sent: u64,
+    /// Every known group had received them.
+    pub received: u64,
+    /// Only their producer can send them: the transaction is undecided, or the body is unusable.
+    pub held: u64,
+    pub pending: u64,
+}
+
+impl ResendCounts {
+    pub fn total(self) -> u64 {
+        [self.sent, self.received, self.held, self.pending]
+            .iter()
+            .sum()
+    }
+}
+
+/// The digests of the lines that need no sending.
+pub struct Journal<'t> {
+    pub sent: HashSet<&'t str>,
+    /// A later repair has saved these messages.
+    pub saved: HashSet<&'t str>,
+}
+
+impl Journal<'_> {
+    /// Counts `line` under its topic in `record`.
+    pub fn count(&self, line: &str, record: &mut super::IncidentRecord) -> serde_json::Result<()> {
+        #[derive(Deserialize)]
+        struct Labels {
+            topic: String,
+            received: Option<IgnoredAny>,
+            transaction: Option<IgnoredAny>,
+            compressed: Option<IgnoredAny>,
+        }
+        let labels: Labels = serde_json::from_str(line)?;
+        let (digest, counts) = (line_digest(line), &mut record.topic(&labels.topic).exported);
+        let count = if self.sent.contains(digest.as_str()) {
+            &mut counts.sent
+        } else if self.saved.contains(digest.as_str()) {
+            return Ok(());
+        } else if labels.transaction.or(labels.compressed).is_some() {
+            &mut counts.held
+        } else if labels.received.is_some() {
+            &mut counts.received
+        } else {
+            &mut counts.pending
+        };
+        *count = count.saturating_add(1);
+        Ok(())
+    }
+}

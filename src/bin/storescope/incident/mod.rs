@@ -1,0 +1,229 @@
+//! The incident folder on disk.
+//!
+//! | module | job |
+//! |---|---|
+//! | `place` | Finds the folder of this stop of the broker, or a safe place for a new one. |
+//! | `draft` | Writes its files without names, and then publishes them. |
+//!
+//! Every file is replaced by a rename, and a list only by a longer one. An interrupted run
+//! therefore loses nothing.
+
+mod draft;
+mod place;
+
+pub use draft::{Draft, IntendedStart};
+pub use place::{is_incident_folder, place_for_steps};
+
+use crate::args::CommonArgs;
+use crate::clock::now_ms;
+use crate::commands::answer::Layout;
+use crate::input::open_first;
+use crate::terminal::{discard_notes_after, note_count};
+use crate::unfinished_file::UnfinishedFile;
+use std::fs::{self, File};
+use std::io::{self, BufRead, BufReader, Write};
+use std::path::{Path, PathBuf};
+use storescope_language::{Language, keys};
+use storescope_model::facts;
+use storescope_view::incident::{self as files, IncidentRecord, Journal, RecordedStart};
+use storescope_view::report::{self, Format, Outcomes, ReportOptions};
+use storescope_view::summary::{DescribedStep, Invocation, StepPurpose};
+
+/// An incident folder, which need not exist yet.
+#[derive(Clone)]
+pub struct Folder {
+    pub path: PathBuf,
+    /// The fingerprint of the store when the folder was chosen.
+    state: String,
+}
+
+/// An incident whose folder is complete.
+pub struct Closing {
+    pub path: PathBuf,
+    pub has_losses: bool,
+    /// True if the broker is ready for its startup, which is among the `steps`.
+    pub has_startup: bool,
+    pub steps: Vec<DescribedStep>,
+}
+
+impl Closing {
+    /// Names the folder, and lists the steps that concern it.
+    pub fn lines(&self, layout: &Layout) -> Vec<String> {
+        let facts = facts! { path = self.path.display().to_string() };
+        let mut lines = layout.headline(&layout.language.sentence(keys::CLOSING_FOLDER, &facts));
+        let mut steps = self.steps.clone();
+        steps.retain(|step| self.has_startup || step.purpose == StepPurpose::Resend);
+        if self.has_losses && !steps.is_empty() {
+            lines.push(String::new());
+            lines.extend(layout.steps(keys::SCREEN_NEXT, None, &steps));
+        }
+        lines
+    }
+}
+
+impl Folder {
+    pub fn at(path: &Path) -> Self {
+        Self {
+            path: path.to_owned(),
+            state: String::new(),
+        }
+    }
+
+    fn describe(&self, name: &str, error: impl ToString) -> String {
+        format!("{}: {}", self.path.join(name).display(), error.to_string())
+    }
+
+    /// Returns `None` if the folder lacks the file.
+    fn read(&self, name: &str) -> Result<Option<Vec<u8>>, String> {
+        match fs::read(self.path.join(name)) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+            read => read.map(Some).map_err(|error| self.describe(name, error)),
+        }
+    }
+
+    fn read_text(&self, name: &str) -> Result<String, String> {
+        Ok(String::from_utf8_lossy(&self.read(name)?.unwrap_or_default()).into_owned())
+    }
+
+    /// Passes each line of a list to `visit`. An absent list is empty.
+    fn for_each_line(
+        &self,
+        name: &str,
+        mut visit: impl FnMut(&str) -> io::Result<()>,
+    ) -> Result<(), String> {
+        let visited = match File::open(self.path.join(name)) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+            file => {
+                file.and_then(|file| BufReader::new(file).lines().try_for_each(|it| visit(&it?)))
+            }
+        };
+        visited.map_err(|error| self.describe(name, error))
+    }
+
+    pub fn record(&self) -> Result<Option<IncidentRecord>, String> {
+        let parse = |json: Vec<u8>| IncidentRecord::parse(&json);
+        let parsed = self.read(files::RECORD)?.map(parse).transpose();
+        parsed.map_err(|error| self.describe(files::RECORD, error))
+    }
+
+    /// Gives a finished file its name in the folder, and makes that survive a power failure.
+    fn publish(&self, name: &str, file: UnfinishedFile) -> Result<(), String> {
+        let named = file
+            .finish(&self.path)
+            .and_then(|it| Ok(it.persist(self.path.join(name))?));
+        (named.and_then(|()| sync_folder(&self.path))).map_err(|error| self.describe(name, error))
+    }
+
+    fn write(&self, name: &str, bytes: &[u8]) -> Result<(), String> {
+        let file = file_with(&self.path, bytes).map_err(|error| self.describe(name, error))?;
+        self.publish(name, file)
+    }
+
+    /// Returns the store as it was, and the record with the counts of the lists and the journal.
+    pub fn open(&self, language: Language) -> Result<(Outcomes, IncidentRecord), String> {
+        let absent = || self.describe(files::RECORD, io::Error::from(io::ErrorKind::NotFound));
+        let mut record = self.record()?.ok_or_else(absent)?;
+        self.count(&mut record)?;
+        let path = self.path.join(files::CAPSULE);
+        let args = CommonArgs {
+            paths: vec![path.clone()],
+            path,
+            language,
+            ..CommonArgs::default()
+        };
+        let notes = note_count();
+        let evidence = open_first(&args)?.evidence_for_output(false, &mut drop);
+        // The user has not asked about the capsule.
+        discard_notes_after(notes);
+        let evidence = evidence.map_err(|error| self.describe(files::CAPSULE, error))?;
+        let is_repaired = record
+            .starts
+            .first()
+            .is_some_and(|it| it.undo_file.is_some());
+        let repaired = self.read(files::REPAIRED)?.filter(|_| is_repaired);
+        let repaired = repaired
+            .map(|bytes| IncidentRecord::decode_startup(&bytes))
+            .transpose();
+        let repaired = repaired.map_err(|error| self.describe(files::REPAIRED, error))?;
+        Ok(((evidence, repaired), record))
+    }
+
+    fn count(&self, record: &mut IncidentRecord) -> Result<(), String> {
+        record.count_saved();
+        for topic in record.topics.values_mut() {
+            (topic.gone, topic.gone_consumed, topic.exported) = Default::default();
+        }
+        let (sent, saved) = (
+            self.read_text(files::JOURNAL)?,
+            self.read_text(files::SAVED)?,
+        );
+        let journal = Journal {
+            sent: sent.lines().collect(),
+            saved: saved.lines().collect(),
+        };
+        self.for_each_line(files::RESEND, |line| Ok(journal.count(line, record)?))?;
+        for row in self.read_text(files::LOST)?.lines().skip(1) {
+            // A topic has no comma, but may be quoted for a spreadsheet.
+            let cell = row.split(',').next().unwrap_or_default();
+            let topic = record.topic(cell.trim_matches(['"', '=', '\'']));
+            topic.gone += 1;
+            topic.gone_consumed += u64::from(row.ends_with(",true"));
+        }
+        Ok(())
+    }
+
+    /// Notes what has become of the store, writes the report, and returns the remaining steps.
+    /// `update` changes the record's starts.
+    pub fn close(
+        &self,
+        args: &CommonArgs,
+        update: impl FnOnce(&mut [RecordedStart]),
+    ) -> Result<Closing, String> {
+        let language = args.language;
+        let (outcomes, mut record) = self.open(language)?;
+        update(&mut record.starts);
+        record.count_saved();
+        record.add_state(&place::state_of(args)?.0);
+        self.write(files::RECORD, record.to_json().as_bytes())?;
+
+        let folder = self.path.to_string_lossy();
+        let invocation = Invocation {
+            incident: Some(place::existing(&self.path)),
+            ..crate::input::invocation_of_paths(args)
+        };
+        let advised = report::advised_steps(outcomes.0.clone(), &invocation, language);
+        let steps = files::remaining_steps(&advised, &record, Some(&folder), language);
+        let closing = Closing {
+            path: self.path.clone(),
+            has_losses: record.has_losses(),
+            has_startup: steps.iter().any(|step| step.starts_broker),
+            steps,
+        };
+        let options = ReportOptions {
+            format: Format::Html,
+            language,
+            made_ms: now_ms(),
+            with_names: false,
+            words: Default::default(),
+            picture: None,
+        };
+        let report = report::closing_report((outcomes, record), &options);
+        self.write(files::REPORT, report.as_bytes())?;
+        Ok(closing)
+    }
+}
+
+/// Returns a private file without a name on the file system of `folder`.
+fn file_with(folder: &Path, bytes: &[u8]) -> io::Result<UnfinishedFile> {
+    let mut file = UnfinishedFile::create_private(folder)?;
+    file.write_all(bytes)?;
+    Ok(file)
+}
+
+/// Only Unix can open a folder.
+fn sync_folder(folder: &Path) -> io::Result<()> {
+    if cfg!(unix) {
+        File::open(folder)?.sync_all()?;
+    }
+    Ok(())
+}

@@ -1,0 +1,149 @@
+//! The incident folder: what a repair saves before its first write, and the closing report.
+
+use crate::support::incidents::{incident, json, operation, zero_middle_page};
+use crate::support::scratch::{Scratch, json_lines, run, stdout};
+use crate::support::steps::{commands, incident_folder, run_in_shell, run_printed};
+use std::fs;
+use std::os::unix::fs::MetadataExt;
+use std::path::Path;
+use storescope_view::incident::line_digest;
+
+fn zeroed_page() -> Scratch {
+    zero_middle_page(incident("rocketmq-5.3.3-killed")).with("--broker rocketmq-5.3.3 --replicas 1")
+}
+
+fn restarted() -> Scratch {
+    operation("rocketmq-exported-twice", "").with("--replicas 1")
+}
+
+fn read(folder: &Path, name: &str) -> String {
+    fs::read_to_string(folder.join(name)).unwrap()
+}
+
+fn closing_report(folder: &Path, options: &str, name: &str) -> String {
+    let command = format!("storescope report . {options} --force -o {name}");
+    let output = run_in_shell(&command, folder);
+    assert_eq!(output.status.code(), Some(0), "{output:?}");
+    read(folder, name).replace(['\u{202f}', '\u{a0}'], " ")
+}
+
+#[test]
+fn one_printed_command_saves_everything_and_its_folder_reverts_it() {
+    let store = zeroed_page();
+    let answer = json(&store, "recover");
+    assert_eq!(commands(&answer).len(), 1, "{:?}", commands(&answer));
+    let lost = json_lines(&store.run("losses --after-repair --user-messages --json")).len();
+    let output = run_printed(&store, "repair").unwrap();
+    assert_eq!(output.status.code(), Some(0), "{output:?}");
+    assert!(stdout(&output).contains("lost.csv") && !stdout(&output).contains("recover says"));
+
+    let folder = incident_folder(&store);
+    assert_eq!(folder.metadata().unwrap().mode() & 0o077, 0);
+    let (rows, lines) = (read(&folder, "lost.csv"), read(&folder, "resend.jsonl"));
+    assert!(rows.starts_with("\u{feff}topic,queue,"));
+    assert!(rows.lines().count() - 1 + lines.lines().count() >= lost);
+    for internal in ["SCHEDULE_TOPIC", "RMQ_SYS", "rmq_sys"] {
+        assert!(!rows.contains(internal), "{rows}");
+    }
+    let report = closing_report(&folder, "--no-redact", "closing.md");
+    assert!(
+        report.contains("The repair saved 14 272 messages."),
+        "{report}"
+    );
+    assert!(
+        report.contains("## Topic ") && !report.contains("Do not start"),
+        "{report}"
+    );
+    let losses = run("losses --json", &folder, &[]);
+    assert!(
+        losses.status.code() == Some(1) && !losses.stdout.is_empty(),
+        "{losses:?}"
+    );
+
+    let revert = run(
+        &format!("repair --revert {}", folder.display()),
+        &store.store,
+        &[],
+    );
+    assert_eq!(revert.status.code(), Some(0), "{revert:?}");
+    assert_eq!(json(&store, "recover")["losses"], answer["losses"]);
+    assert!(closing_report(&folder, "", "closing.md").contains("That repair was reverted."));
+
+    run_printed(&store, "repair").unwrap();
+    assert_eq!(incident_folder(&store), folder);
+    assert_eq!(
+        (read(&folder, "lost.csv"), read(&folder, "resend.jsonl")),
+        (rows, lines)
+    );
+}
+
+#[test]
+fn the_report_follows_the_journal_and_names_no_topic_unless_asked() {
+    let store = restarted();
+    let output = run_printed(&store, "repair").unwrap();
+    let folder = incident_folder(&store);
+    assert!(
+        stdout(&output).contains("ResendRocketMq.java"),
+        "{output:?}"
+    );
+    assert!(read(&folder, "ResendRocketMq.java").contains("class ResendRocketMq"));
+    let lines = read(&folder, "resend.jsonl");
+    assert_eq!(lines.lines().count(), 422);
+
+    let digests = lines.lines().take(5).map(|line| line_digest(line) + "\n");
+    fs::write(
+        folder.join("resend.jsonl.journal"),
+        digests.collect::<String>(),
+    )
+    .unwrap();
+    let named = closing_report(&folder, "--no-redact", "named.md");
+    assert!(
+        named.contains("5 messages were sent again.") && named.contains("Topic Orders"),
+        "{named}"
+    );
+    assert!(!named.contains("Start the broker."), "{named}");
+    for name in ["a.md", "a.html", "a.json", "a.svg"] {
+        let report = closing_report(&folder, "--lang zh", name);
+        assert!(
+            !report.contains("Orders") && !report.contains("g_push"),
+            "{name}"
+        );
+    }
+    assert!(!read(&folder, "report.html").contains("Orders"));
+}
+
+#[test]
+fn a_later_repair_keeps_the_lists_and_marks_what_it_saves() {
+    let store = zeroed_page();
+    let folder = store.folder.path().join("incident");
+    store.run(&format!("report --incident {}", folder.display()));
+    let lines = read(&folder, "resend.jsonl");
+    assert!(lines.lines().count() > 10_000);
+
+    run_printed(&store, "repair").unwrap();
+    assert_eq!(incident_folder(&store), folder);
+    assert!(read(&folder, "resend.jsonl").starts_with(&lines));
+    assert!(read(&folder, "resend.jsonl.saved").lines().count() > 10_000);
+}
+
+#[test]
+fn a_folder_of_another_stop_or_with_other_files_is_refused() {
+    let (one, other) = (restarted(), zeroed_page());
+    run_printed(&one, "repair").unwrap();
+    let before = json(&other, "recover")["losses"].clone();
+    for (folder, why) in [
+        (incident_folder(&one), "another store"),
+        (one.folder.path().to_owned(), "neither empty"),
+    ] {
+        let output = other.run(&format!(
+            "repair --in-place --incident {}",
+            folder.display()
+        ));
+        assert_eq!(output.status.code(), Some(3));
+        assert!(
+            String::from_utf8_lossy(&output.stderr).contains(why),
+            "{output:?}"
+        );
+    }
+    assert_eq!(json(&other, "recover")["losses"], before);
+}
