@@ -7,7 +7,7 @@ use crate::support::assert_none;
 use crate::support::faults::{Change, Fault, STORES, damaged, draw, possible_faults, seeds};
 use crate::support::incidents::{json, read};
 use crate::support::scratch::{Scratch, json_lines};
-use crate::support::steps::{run_printed, screen, stated_losses};
+use crate::support::steps::{run_printed, saved_by_steps, screen, stated_losses};
 use fastrand::Rng;
 use rayon::prelude::*;
 use serde_json::Value;
@@ -86,11 +86,47 @@ fn listed(store: &Scratch) -> Vec<Message> {
     lines.map(row).collect()
 }
 
+/// Asserts that each row of `losses` is in exactly one of the folder's files. An original stands in
+/// for its destroyed copy.
+fn assert_folder_has(losses: &str, [list, export]: &[String; 2]) {
+    let lines = export
+        .lines()
+        .map(|line| serde_json::from_str(line).unwrap());
+    let lines: Vec<Value> = lines.collect();
+    for row in losses.lines().skip(1) {
+        let cells = Vec::from_iter(row.split(','));
+        let position = format!(",{},", cells[1..9].join(","));
+        let is_row = |line: &Value| match line.get("physicalOffset") {
+            Some(offset) => {
+                offset.as_i64() == cells[6].parse().ok() || line["uniqKey"] == cells[11]
+            }
+            None => {
+                format!(
+                    "{},{},{}",
+                    line["topic"].as_str().unwrap(),
+                    line["partition"],
+                    line["offset"]
+                ) == cells[..3].join(",")
+            }
+        };
+        assert_ne!(list.contains(&position), lines.iter().any(is_row), "{row}");
+    }
+}
+
 /// Runs the storescope commands of the steps, as an operator without a backup would.
 fn follow_steps(store: &mut Scratch) {
     let plans = json(store, "plan")["plans"].take();
-    for name in ["losses", "export", "repair"] {
-        run_printed(store, name);
+    if screen(store).contains("incident folder") {
+        let list = store.folder.path().join("lost.csv");
+        store.run(&format!(
+            "losses --after-repair --user-messages --csv -o {}",
+            list.display()
+        ));
+        assert_folder_has(&fs::read_to_string(list).unwrap(), &saved_by_steps(store));
+    } else {
+        for name in ["losses", "export", "repair"] {
+            run_printed(store, name);
+        }
     }
     let edits = plans[0]["steps"].as_array().into_iter().flatten();
     for edit in edits.filter(|edit| edit["do"] == "set") {

@@ -2,7 +2,7 @@
 
 use crate::support::incidents::{LOG, action, json, operation, overwrite};
 use crate::support::scratch::Scratch;
-use crate::support::steps::{commands, screen};
+use crate::support::steps::{commands, saved_by_steps, screen};
 
 /// The slave's own messages end here, and the rest of one of the master's follows.
 const FRAGMENT: u64 = 37_625;
@@ -68,5 +68,6 @@ fn damage_before_dispatched_messages_is_no_fork() {
 fn a_slave_without_a_master_exports_its_later_messages() {
     let store = slave().with("--replicas 1");
     assert!(!is_forked(&store));
-    assert!(screen(&store).contains("intact copy (at least 36)"));
+    let [_, export] = saved_by_steps(&store);
+    assert!(export.lines().count() >= 36);
 }

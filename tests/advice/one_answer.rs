@@ -2,7 +2,9 @@
 
 use crate::support::incidents::{incident, json, operation, site};
 use crate::support::scratch::{Scratch, json_lines, stdout};
-use crate::support::steps::{assert_says, run_printed, screen, stated_losses};
+use crate::support::steps::{
+    assert_says, count_saved_by_steps, run_printed, saved_by_steps, screen, stated_losses,
+};
 use std::fs;
 
 fn only_copy(name: &str) -> Scratch {
@@ -25,10 +27,7 @@ fn a_master_with_nothing_to_restore_from_saves_what_a_filler_can() {
         &store,
         &["After the steps, 34 will be", "15 filler messages"],
     );
-    run_printed(&store, "losses").unwrap();
-    let list = fs::read_to_string(store.folder.path().join("lost.csv")).unwrap();
-    assert_eq!(list.lines().skip(1).count(), 15);
-    run_printed(&store, "repair").unwrap();
+    assert_eq!(count_saved_by_steps(&store), 15);
     assert!(json_lines(&store.run("losses --user-messages --json")).len() <= 15);
 }
 
@@ -36,9 +35,8 @@ fn a_master_with_nothing_to_restore_from_saves_what_a_filler_can() {
 fn intact_records_that_no_repair_saves_are_exported_before_the_start() {
     let store = operation("kafka-metadata-log-gone", "").with("--backup none");
     let text = screen(&store);
-    assert!(text.find("Export the 120 ").unwrap() < text.find("Start the broker.").unwrap());
-    run_printed(&store, "export").unwrap();
-    let exported = fs::read_to_string(store.folder.path().join("lost.jsonl")).unwrap();
+    assert!(text.find("Save what is lost").unwrap() < text.find("Start the broker.").unwrap());
+    let [_, exported] = saved_by_steps(&store);
     assert_eq!(exported.lines().count(), 120);
 }
 
@@ -46,7 +44,7 @@ fn intact_records_that_no_repair_saves_are_exported_before_the_start() {
 fn records_in_remote_storage_are_not_promised_for_export() {
     let text = screen(&operation("kafka-remote-metadata-gap", "").with("--backup none"));
     assert!(
-        text.contains("Save the list of lost records") && !text.contains("Export the"),
+        text.contains("Save what is lost") && !text.contains("Send the saved"),
         "{text}"
     );
 }

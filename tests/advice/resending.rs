@@ -5,7 +5,8 @@ use crate::support::faults::{self, Change, Fault};
 use crate::support::incidents::{incident, json, operation, site};
 use crate::support::scratch::{Scratch, json_lines};
 use crate::support::steps::{
-    assert_says, commands, run_in_shell, run_printed, screen, stated_losses,
+    assert_says, commands, count_saved_by_steps, run_in_shell, saved_by_steps, screen,
+    stated_losses,
 };
 use std::fs;
 
@@ -17,28 +18,24 @@ fn damaged() -> Scratch {
 fn the_printed_list_omits_what_the_repair_saves() {
     let store = damaged();
     assert_eq!(stated_losses(&store), [1210, 5]);
-    run_printed(&store, "losses").unwrap();
-    let list = fs::read_to_string(store.folder.path().join("lost.csv")).unwrap();
-    assert_eq!(list.lines().skip(1).count(), 5);
     assert_eq!(
         json_lines(&store.run("losses --user-messages --json")).len(),
         1210
     );
+    assert_eq!(count_saved_by_steps(&store), 5);
 }
 
 #[test]
 fn the_printed_list_has_the_records_that_a_destroyed_commit_marker_hides() {
     let store = site("kafka-power-cut");
     assert_eq!(stated_losses(&store), [210, 87]);
-    run_printed(&store, "losses").unwrap();
-    let list = fs::read_to_string(store.folder.path().join("lost.csv")).unwrap();
-    assert_eq!(list.lines().skip(1).count(), 87);
     let rows = json_lines(&store.run("losses --after-repair --user-messages --json"));
     let hidden = rows.iter().filter(|row| row["fate"] == "unreachable");
     let offsets = Vec::from_iter(hidden.map(|row| row["offset"].as_i64().unwrap()));
     assert_eq!(offsets, Vec::from_iter(297..=304));
     // Only their producer knows whether it committed them.
-    assert!(!screen(&store).contains("Export"));
+    assert!(!screen(&store).contains("Send the saved"));
+    assert_eq!(count_saved_by_steps(&store), 87);
 }
 
 #[test]
@@ -92,17 +89,13 @@ fn a_timed_message_with_a_destroyed_copy_is_sent_again_once() {
         subject: String::new(),
     };
     let store = faults::damaged("rocketmq-abandoned-group", &[&fault]);
-    for (command, file) in [("losses", "lost.csv"), ("export", "lost.jsonl")] {
-        run_printed(&store, command).unwrap();
-        let list = fs::read_to_string(store.folder.path().join(file)).unwrap();
-        for key in ["timer1908", "timer2024"] {
-            let rows = list.lines().filter(|row| row.contains(key));
-            assert_eq!(rows.count(), 1, "{list}");
-        }
-    }
-    assert_says(&store, &["Producers must send only the rest."]);
     fs::remove_dir_all(store.store.join("index")).unwrap();
-    assert!(screen(&store).contains("storescope export"));
+    assert_says(&store, &["Send the saved messages again."]);
+    let [list, export] = saved_by_steps(&store);
+    for key in ["timer1908", "timer2024"] {
+        let rows = |text: &str| text.lines().filter(|row| row.contains(key)).count();
+        assert_eq!([rows(&list), rows(&export)], [0, 1], "{list}");
+    }
 }
 
 /// After the repair, 26 records were missing.
@@ -111,7 +104,7 @@ fn the_losses_of_a_compacted_log_are_written_again_and_never_denied() {
     let store = incident("kafka-compacted-page").with("--broker kafka-4.1.1 --replicas 1");
     let text = screen(&store);
     let (before, after) = text.split_once("Start the broker.").unwrap();
-    assert!(!before.contains("storescope losses"), "{text}");
+    assert!(!before.contains("incident folder"), "{text}");
     assert!(after.contains("send the current values to"), "{text}");
     for (format, is_note) in [("", false), ("--csv", true), ("--json", true)] {
         let output = store.run(format!("losses --after-repair {format}").trim_end());
@@ -131,35 +124,30 @@ fn the_losses_of_a_compacted_log_are_written_again_and_never_denied() {
 fn an_export_is_sent_after_the_startup() {
     let text = screen(&operation("rocketmq-delayed-copies-lost", ""));
     let (before, after) = text.split_once("Start the broker.").unwrap();
-    assert!(before.contains("storescope export "), "{text}");
-    assert_eq!(after.matches("Send the exported").count(), 1, "{text}");
+    assert!(before.contains("incident folder"), "{text}");
+    assert_eq!(after.matches("Send the saved").count(), 1, "{text}");
 }
 
 /// Two steps exported the same 422 messages, and the real broker's consumers got 412 twice.
 #[test]
 fn no_message_is_exported_twice() {
     let store = operation("rocketmq-exported-twice", "").with("--replicas 1");
-    let folder = store.folder.path();
-    let recover = format!(
-        "storescope recover store/store --json {}",
-        store.options.join(" ")
-    );
-    // The second analysis finds the export of the first.
-    for _ in 0..2 {
-        let answer = run_in_shell(&format!("{recover} --disk-usage 10"), folder);
-        let answer = serde_json::from_slice(&answer.stdout).unwrap();
-        let mut exports = commands(&answer);
-        exports.retain(|command| command.starts_with("storescope export"));
-        assert_eq!(exports.len(), 1, "{exports:?}");
-        run_in_shell(exports[0], folder);
-    }
-    let lines = |name| {
-        fs::read_to_string(folder.join(name))
-            .unwrap()
-            .lines()
-            .count()
-    };
-    assert_eq!(["lost.jsonl", "lost-2.jsonl"].map(lines), [422, 0]);
+    assert_eq!(commands(&json(&store, "recover")).len(), 1);
+    // The folder leaves out what an export beside it has.
+    let earlier = store.folder.path().join("lost.jsonl");
+    store.run(&format!(
+        "export --lost --after-repair -o {}",
+        earlier.display()
+    ));
+    let lines = fs::read_to_string(&earlier).unwrap();
+    fs::write(
+        &earlier,
+        lines.split_inclusive('\n').take(400).collect::<String>(),
+    )
+    .unwrap();
+    let [_, export] = saved_by_steps(&store);
+    assert!(export.lines().eq(lines.lines().skip(400)));
+    assert_eq!(export.lines().count(), 22);
 }
 
 /// Consumers would receive each of these seven messages twice.
@@ -167,7 +155,7 @@ fn no_message_is_exported_twice() {
 fn delayed_messages_that_the_repair_saves_are_not_sent_again() {
     let text = screen(&incident("rocketmq-delay-offset-beyond-its-queue"));
     assert!(text.contains("A repair saves them all"), "{text}");
-    assert!(!text.contains("export"), "{text}");
+    assert!(!text.contains("Send the saved"), "{text}");
 }
 
 #[test]

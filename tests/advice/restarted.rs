@@ -11,7 +11,9 @@ fn the_repair_leaves_no_stale_entry_and_exports_what_stays_truncated() {
     let store = operation("rocketmq-restarted-hidden", "").with("--replicas 1");
     assert_says(
         &store,
-        &["every topic send again what they sent between 2027-01-08 12:40:"],
+        &[
+            "every topic send again what they sent between 2027-01-08 12:39:58.433 UTC and 2027-01-08 12:40:02.602",
+        ],
     );
     assert!(run_printed_repair(&store));
     assert_eq!(

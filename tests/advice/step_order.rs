@@ -46,14 +46,22 @@ fn every_export_is_sent_again_before_the_producers_send_the_rest() {
     let timed = Scratch::unpack("advice/claims/rocketmq-5.3.3-timer-skipped");
     assert_order(
         &timed.with("--at 2026-12-29T10:50Z"),
-        &["timed.jsonl", "Start the broker.", "Send the exported"],
+        &["--incident", "Start the broker.", "Send the saved"],
     );
     let twice = incident("rocketmq-restarted-after-zeroed-page");
-    assert_order(&twice, &["only as a reserve", "Leave out the export"]);
+    assert_order(
+        &twice,
+        &[
+            "Stop the broker",
+            "Start the broker.",
+            "Send the saved",
+            "Have the producers of every topic",
+        ],
+    );
     let full = Scratch::unpack("advice/all_clear/rocketmq-full-disk");
     assert_order(
         &full.with("--at 2026-12-29T00:30Z"),
-        &["Send the exported", "Have the producers send again"],
+        &["Send the saved", "Have the producers send again"],
     );
 }
 

@@ -54,6 +54,7 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
     (
         "The error is a failed read of an input file. The store has recorded it, and `input::failed_read_findings` limits the result.",
         &[
+            ("rocketmq/earlier_truncation/logged", "pause_at"),
             ("engine/analysis/evidence", "checksum_files consumer_offsets damaged_ranges"),
             ("bin/storescope/commands/dump", "end_of_data"),
             ("model/broker/config", "read_exact_at"),

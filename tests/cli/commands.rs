@@ -236,7 +236,10 @@ fn an_archive_is_taken_where_a_folder_is() {
             .as_array_mut()
             .unwrap()
             .truncate(4);
+        // Only the steps for a directory have an incident folder.
         answer["advice"]["steps"].take();
+        let advice = answer["advice"]["sentence"].take();
+        answer["headline"] = advice.as_str().unwrap().split(". ").next().into();
         answer
     };
     assert!(without_host(&from_archive) == without_host(&plain));

@@ -2,7 +2,7 @@
 
 use crate::support::incidents::{incident, json, operation, zero_middle_page};
 use crate::support::scratch::{Scratch, json_lines, run, stdout};
-use crate::support::steps::{commands, incident_folder, run_in_shell, run_printed};
+use crate::support::steps::{commands, incident_folder, run_in_shell, run_printed, saved_by_steps};
 use std::fs;
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
@@ -103,7 +103,7 @@ fn the_report_follows_the_journal_and_names_no_topic_unless_asked() {
     );
     assert!(!named.contains("Start the broker."), "{named}");
     for name in ["a.md", "a.html", "a.json", "a.svg"] {
-        let report = closing_report(&folder, "--lang zh", name);
+        let report = closing_report(&folder, "--language zh", name);
         assert!(
             !report.contains("Orders") && !report.contains("g_push"),
             "{name}"
@@ -146,4 +146,32 @@ fn a_folder_of_another_stop_or_with_other_files_is_refused() {
         );
     }
     assert_eq!(json(&other, "recover")["losses"], before);
+}
+
+/// A debug build ends after this many changes on disk, as if it were killed.
+#[test]
+fn a_repair_that_is_stopped_anywhere_keeps_its_lists_and_its_folder() {
+    let unpack = || operation("rocketmq-stale-entries", "").with("--replicas 1");
+    let lists = |folder: &Path| ["lost.csv", "resend.jsonl"].map(|name| read(folder, name));
+    let expected = saved_by_steps(&unpack());
+    let mut stops = 0;
+    for writes in [0, 1, 2, 4, 8, 16, 32, 64] {
+        let store = unpack();
+        let answer = json(&store, "recover");
+        let repair = commands(&answer)[0];
+        let stopped = format!("export STORESCOPE_STOP_AFTER_WRITES={writes}; {repair}");
+        stops += u32::from(!run_in_shell(&stopped, store.folder.path()).status.success());
+        if store.store.join(".storescope-repair").exists() {
+            assert_eq!(lists(&incident_folder(&store)), expected);
+        }
+        let output = run_in_shell(repair, store.folder.path());
+        assert_eq!(output.status.code(), Some(0), "{writes}: {output:?}");
+        let folder = incident_folder(&store);
+        assert_eq!(lists(&folder), expected, "{writes}");
+        assert!(
+            read(&folder, "report.html").contains("repaired and verified"),
+            "{writes}"
+        );
+    }
+    assert!(stops >= 6, "{stops}");
 }

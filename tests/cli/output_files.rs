@@ -149,14 +149,19 @@ fn the_undo_folder_and_the_export_of_a_fork_are_private() {
 #[test]
 fn the_steps_of_a_second_analysis_keep_the_first_list() {
     let store = damaged_store();
-    for file in ["lost.csv", "lost-2.csv"] {
-        let (_, answer) = shell(&store, "storescope recover $S --json");
-        let answer = serde_json::from_str(&answer).unwrap();
-        let list = commands(&answer)[0];
-        assert!(list.ends_with(&format!("-o {file}")), "{list}");
-        run_in_shell(list, store.folder.path());
-        assert_eq!(mode(&store.folder.path().join(file)), 0o600);
-    }
+    let folder = store.folder.path().join("incident");
+    shell(&store, "storescope report $S --incident incident");
+    let list = fs::read_to_string(folder.join("lost.csv")).unwrap();
+    let (_, answer) = shell(&store, "storescope recover $S --json");
+    let answer = serde_json::from_str(&answer).unwrap();
+    run_in_shell(commands(&answer)[0], store.folder.path());
+    assert!(folder.join("undo.zip").exists());
+    assert!(
+        fs::read_to_string(folder.join("lost.csv"))
+            .unwrap()
+            .starts_with(&list)
+    );
+    assert_eq!(mode(&folder.join("lost.csv")), 0o600);
 }
 
 #[test]

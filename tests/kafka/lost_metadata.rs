@@ -324,9 +324,10 @@ fn newer_records_stay_and_the_steps_export_the_older_ones() {
     assert!(!host.offers_rebuild("--replicas 1"));
     let answer = host.json("recover --replicas 1");
     let export = commands(&answer)[0].replacen("storescope", env!("CARGO_BIN_EXE_storescope"), 1);
-    assert!(host.shell(&export).status.success());
+    let saved = host.shell(&export);
+    assert_eq!(saved.status.code(), Some(1), "{saved:?}");
     assert_eq!(
-        fs::read_to_string(host.0.path("stray.jsonl"))
+        fs::read_to_string(host.0.path("incident/resend.jsonl"))
             .unwrap()
             .lines()
             .count(),

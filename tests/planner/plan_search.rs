@@ -16,5 +16,6 @@ fn a_search_without_an_optimal_plan_simulates_few_startups() {
     let lost = plans.iter().map(|plan| plan.expect.user_lost());
     let mut lost = Vec::from_iter(lost.flatten());
     lost.dedup();
-    assert_eq!(lost, [1_170, 12_938]);
+    // Fillers would save most messages, but leave the stale entries.
+    assert_eq!(lost, [12_938, 1_170, 12_938]);
 }

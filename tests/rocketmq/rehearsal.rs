@@ -4,7 +4,9 @@ use crate::support::incidents::{
     LOG, action, incident, json, local_plans, operation, overwrite, steps,
 };
 use crate::support::scratch::Scratch;
-use crate::support::steps::{assert_says, commands, run_printed, run_printed_repair, screen};
+use crate::support::steps::{
+    assert_says, commands, run_printed, run_printed_repair, saved_by_steps, screen,
+};
 use std::fs;
 
 fn only_copy(name: &str) -> Scratch {
@@ -136,8 +138,7 @@ fn a_topic_is_created_again_with_its_type() {
 #[test]
 fn delayed_messages_without_their_copies_are_exported() {
     let store = only_copy("delayed-copies-lost");
-    run_printed(&store, "export").unwrap();
-    let exported = fs::read_to_string(store.folder.path().join("lost.jsonl")).unwrap();
+    let [_, exported] = saved_by_steps(&store);
     assert_eq!(exported.lines().count(), 2);
 }
 
@@ -146,8 +147,7 @@ fn delayed_messages_without_their_copies_are_exported() {
 #[test]
 fn delayed_messages_whose_copies_were_in_the_missing_end_are_exported() {
     let store = only_copy("delayed-copies-past-the-end");
-    run_printed(&store, "export").unwrap();
-    let exported = fs::read_to_string(store.folder.path().join("lost.jsonl")).unwrap();
+    let [_, exported] = saved_by_steps(&store);
     for key in ["delay1227", "delay1282", "delay1996", "delay2003"] {
         assert_eq!(
             exported.matches(&format!(r#""keys":"{key}""#)).count(),
@@ -196,8 +196,7 @@ fn a_transaction_that_the_check_has_passed_is_exported() {
     let store = only_copy("transaction-passed");
     assert!(reports(&store, "transactions-skipped"));
     assert_says(&store, &["has skipped 1 undecided transaction"]);
-    run_printed(&store, "export").unwrap();
-    let exported = fs::read_to_string(store.folder.path().join("lost.jsonl")).unwrap();
+    let [_, exported] = saved_by_steps(&store);
     assert_eq!(exported.lines().count(), 1);
     assert!(exported.contains("own3x10"));
 }
@@ -327,8 +326,7 @@ fn light_queues_are_compared_unless_a_setting_moves_them() {
 #[test]
 fn a_decision_settles_only_one_of_two_transactions_with_the_same_offset() {
     let store = only_copy("half-offsets-reused");
-    run_printed(&store, "export").unwrap();
-    let exported = fs::read_to_string(store.folder.path().join("lost.jsonl")).unwrap();
+    let [_, exported] = saved_by_steps(&store);
     assert_eq!(exported.lines().count(), 3);
     for key in ["own1x10", "own2x10", "own3x10"] {
         assert!(exported.contains(key), "{key}");

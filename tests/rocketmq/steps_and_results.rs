@@ -3,14 +3,12 @@
 use crate::support::cluster::{Cluster, REPAIR};
 use crate::support::incidents::operation;
 use crate::support::scratch::stdout;
-use crate::support::steps::{run_printed, screen};
-use std::fs;
+use crate::support::steps::{saved_by_steps, screen};
 
 #[test]
 fn a_step_exports_the_intact_original_of_a_destroyed_copy() {
     let store = operation("rocketmq-delayed-copies-lost-2", "").with("--replicas 1");
-    run_printed(&store, "export").unwrap();
-    let lines = fs::read_to_string(store.folder.path().join("lost.jsonl")).unwrap();
+    let [_, lines] = saved_by_steps(&store);
     assert_eq!(lines.lines().count(), 1);
     assert!(lines.contains(r#""keys":"h-delay-721""#), "{lines}");
 }

@@ -51,6 +51,22 @@ pub fn run_printed_repair(store: &Scratch) -> bool {
     true
 }
 
+/// Runs the step that writes the incident folder, and returns its list and its export.
+pub fn saved_by_steps(store: &Scratch) -> [String; 2] {
+    let output = run_printed(store, "report").or_else(|| run_printed(store, "repair"));
+    assert!(
+        output.as_ref().is_some_and(|it| it.status.code() < Some(2)),
+        "{output:?}"
+    );
+    let folder = incident_folder(store);
+    ["lost.csv", "resend.jsonl"].map(|name| std::fs::read_to_string(folder.join(name)).unwrap())
+}
+
+/// Runs that step, and counts the messages in both files.
+pub fn count_saved_by_steps(store: &Scratch) -> usize {
+    saved_by_steps(store).concat().lines().skip(1).count()
+}
+
 /// Returns the only incident folder beside the store.
 pub fn incident_folder(store: &Scratch) -> PathBuf {
     let entries = std::fs::read_dir(store.folder.path())

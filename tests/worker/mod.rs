@@ -124,6 +124,16 @@ fn the_worker_gives_the_verdict_and_the_counts_of_the_command_line() {
                     .replace(&format!(" {no_fault}"), "")
             );
         }
+        // The page saves the lists by steps of their own, so only the headline is the same.
+        if of_command["advice"]["sentence"]
+            .to_string()
+            .contains("incident folder")
+        {
+            for outcome in [&mut on_page, &mut of_command] {
+                let advice = &mut outcome["advice"]["sentence"];
+                *advice = json!(advice.as_str().unwrap().split(". ").next());
+            }
+        }
         let outcomes = [on_page, of_command];
         assert!(outcomes[0]["advice"].is_object(), "{name}");
         let members = [

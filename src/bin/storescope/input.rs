@@ -9,7 +9,7 @@ use super::store_options::names_the_store;
 use super::stream;
 use super::terminal::{print_error, queue_note};
 use super::undo_path;
-use crate::incident;
+use crate::incident_place::place_for_steps;
 use std::path::PathBuf;
 use storescope::types::{OpenedStore, Store};
 use storescope_engine::Analysis;
@@ -110,7 +110,7 @@ pub fn invocation(args: &CommonArgs, opened: &OpenedStore) -> Invocation {
     invocation.is_archived =
         opened.capsule.is_none() && args.paths.iter().all(|path| path.is_file());
     if opened.capsule.is_none() && args.paths.iter().all(|path| path.is_dir()) {
-        invocation.incident = Some(incident::place_for_steps(args, invocation.output_folder()));
+        invocation.incident = Some(place_for_steps(args, invocation.output_folder()));
     }
     invocation
 }

@@ -8,6 +8,7 @@
     reason = "output may contain untrusted text, which `terminal` escapes"
 )]
 
+mod answer;
 mod args;
 mod broker_version;
 mod cli;
@@ -20,6 +21,7 @@ mod failed_reads;
 mod help;
 mod host;
 mod incident;
+mod incident_place;
 mod input;
 mod marks;
 mod node_address;

@@ -12,7 +12,7 @@ use textwrap::core::display_width;
 
 const NUMBER: Style = AnsiColor::Cyan.on_default().bold();
 /// A step's number begins in this column, after the label.
-const NUMBER_COLUMN: usize = crate::commands::answer::LABEL_COLUMNS;
+const NUMBER_COLUMN: usize = crate::answer::LABEL_COLUMNS;
 
 /// Prints an answer whose headline ends at the first empty line.
 pub fn print_answer(args: &CommonArgs, lines: Vec<String>, status: u8) -> ExitCode {

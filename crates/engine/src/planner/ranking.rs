@@ -2,8 +2,8 @@
 //! another plan matches or beats in every respect.
 
 use storescope_model::harm::Harm;
-use storescope_model::ids;
 use storescope_model::result::plan::{ExpectedPlanResult, Plan, STARTS_ONCE};
+use storescope_model::{Finding, ids};
 
 /// Returns the sort key of a plan: its amounts of harm, the most serious kind first. Less is better
 /// in every position.
@@ -92,22 +92,21 @@ pub(super) fn is_displaced_by(plan: &Plan, earlier: &Plan) -> bool {
         && refetched(plan) == 0
 }
 
-/// Keeps only the plans that rid the queues of the entries that an earlier truncation has left, if
-/// there are such plans. One stale entry spoils every pull that includes it, and no list has the
-/// intact messages of those pulls. What the other plans leave truncated can be exported.
-fn drop_plans_with_stale_entries(unrepaired: &Plan, repairs: &mut Vec<Plan>) {
-    let has_stale_entries = (unrepaired.history.iter()).any(|it| it.id == ids::STALE_ENTRIES);
-    let is_readable = |plan: &Plan| plan.is_served() && plan.amount_of(Harm::BlockedConsumers) == 0;
-    if has_stale_entries && repairs.iter().any(is_readable) {
-        repairs.retain(is_readable);
+/// Puts the plans first that rid the queues of the entries that an earlier truncation has left. One
+/// stale entry spoils every pull that includes it, and no list has the intact messages of those
+/// pulls. What these plans leave truncated can be exported.
+fn prefer_plans_without_stale_entries(unrepaired: &Plan, repairs: &mut [Plan]) {
+    let mut effects = unrepaired.history.iter().filter_map(Finding::effect);
+    if effects.any(|effect| effect.harm == Harm::BlockedConsumers) {
+        repairs.sort_by_key(|plan| !plan.is_served() || plan.amount_of(Harm::BlockedConsumers) > 0);
     }
 }
 
 /// Returns the plans worth offering, best first. `unrepaired` is always included, as the last one.
 pub(super) fn rank_plans(unrepaired: Plan, mut repairs: Vec<Plan>) -> Vec<Plan> {
     repairs.retain(|plan| is_worth_offering(plan, &unrepaired));
-    drop_plans_with_stale_entries(&unrepaired, &mut repairs);
     repairs.sort_by_cached_key(preference);
+    prefer_plans_without_stale_entries(&unrepaired, &mut repairs);
     let mut offered: Vec<Plan> = Vec::new();
     for plan in repairs {
         if !offered.iter().any(|better| dominates(better, &plan)) {

@@ -4,11 +4,11 @@ use super::invocation::IncidentPlace;
 use super::step::step;
 use super::steps::worded_with_command;
 use super::{DescribedStep, SummaryContext};
-use crate::incident::RESEND;
 use std::collections::BTreeSet;
 use storescope_advice::{AdvisedStep, StepKind};
 use storescope_language::{Sentence, keys};
 use storescope_model::facts;
+use storescope_model::finding::FindingRole;
 
 /// The steps of an answer whose commands write an incident folder.
 pub(super) struct FolderSteps<'a> {
@@ -57,11 +57,18 @@ impl<'a> FolderSteps<'a> {
         &self,
         advised: &AdvisedStep,
         mut parts: Vec<DescribedStep>,
-        why_unrepaired: impl Fn() -> Sentence,
+        why_unrepaired: impl FnOnce() -> Sentence,
     ) -> Vec<DescribedStep> {
         let context = self.context;
         let is_writer = std::ptr::eq(advised, self.writer);
         let plain = |key| step(context.text(key), Vec::new(), []);
+        // The step of a finding may say more than that its messages are to be exported.
+        let of_finding = parts
+            .first()
+            .filter(|_| advised.is_for(FindingRole::ExportsMessages));
+        let rest = of_finding
+            .map(|part| part.detail.clone())
+            .unwrap_or_default();
         if advised.repair().is_some() && is_writer {
             if self.has_other_export && self.place.has_default {
                 let commands = parts.iter_mut().flat_map(|part| &mut part.commands);
@@ -76,7 +83,8 @@ impl<'a> FolderSteps<'a> {
                 .command("report", &[&self.place.option()]);
             let save =
                 worded_with_command(context, keys::FIX_SAVE_LOSSES, facts! {}, Some(command));
-            vec![save.with_reason(why_unrepaired())]
+            let why = advised.lists_losses().then(why_unrepaired);
+            vec![save.with_reason(why.unwrap_or(rest))]
         } else if is_writer {
             let facts = facts! { folder = self.place.folder.clone() };
             vec![step(
@@ -85,11 +93,10 @@ impl<'a> FolderSteps<'a> {
                 [],
             )]
         } else if self.replaced.iter().any(|it| std::ptr::eq(*it, advised)) {
-            let stops = advised.exports_from_copy();
-            stops
-                .then(|| plain(keys::FIX_STOP_BROKER))
-                .into_iter()
-                .collect()
+            let stop = advised
+                .exports_from_copy()
+                .then(|| context.text(keys::FIX_STOP_BROKER));
+            vec![step(stop.unwrap_or(rest), Vec::new(), [])]
         } else if matches!(advised.kind, StepKind::Resend) {
             let others = parts.into_iter().skip(1);
             [plain(keys::FIX_RESEND_FOLDER)]
@@ -103,7 +110,7 @@ impl<'a> FolderSteps<'a> {
 
     /// Returns the export that exists after `step`, if that writes the folder.
     pub fn export_of(&self, step: &AdvisedStep) -> Option<String> {
-        std::ptr::eq(step, self.writer).then(|| format!("{}/{RESEND}", self.place.folder))
+        std::ptr::eq(step, self.writer).then(|| self.place.export.clone())
     }
 
     /// The step that writes the folder is also for the problems of those that it replaces.

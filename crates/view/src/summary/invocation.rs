@@ -51,6 +51,8 @@ pub struct Invocation {
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct IncidentPlace {
     pub folder: String,
+    /// The path of the export in it.
+    pub export: String,
     /// True if `repair` finds a safe place without `--incident`.
     pub has_default: bool,
     /// True if the folder already has this stop of the broker.

@@ -450,7 +450,7 @@ impl StepWords<'_> {
     fn resend_overwritten(&self) -> Option<DescribedStep> {
         let mut findings = (self.context.diagnosis.problems().iter()).flat_map(|it| &it.findings);
         let truncation = findings
-            .find(|it| it.id == ids::TRUNCATED_EARLIER && it.facts.contains_key("until"))?;
+            .find(|it| it.is(FindingRole::EarlierTruncation) && it.facts.contains_key("until"))?;
         Some(plain(
             self.context
                 .sentence(keys::FIX_RESEND_OVERWRITTEN, &truncation.facts),

@@ -1,6 +1,6 @@
 //! Prints the answer for a cluster, with what a repair of all nodes adds to it.
 
-use super::answer::Layout;
+use crate::answer::Layout;
 use crate::args::CommonArgs;
 use crate::node_address::Address;
 use crate::settings_file::is_settings_file;

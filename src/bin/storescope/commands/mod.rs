@@ -1,6 +1,5 @@
 //! The commands that analyse a store and print or write a result, with the parts that they share.
 
-pub mod answer;
 pub mod capsule;
 pub mod check;
 pub mod cluster_screen;

@@ -1,12 +1,13 @@
 //! The `report` command writes an incident report as HTML, Markdown, JSON or SVG.
 
-use super::answer::Layout;
 use super::replicas::{compare, find_nodes, with_comparison};
+use crate::answer::Layout;
 use crate::args::{CommonArgs, DepthOptions};
 use crate::clock::now_ms;
 use crate::companion_files::picture_path;
 use crate::exit::{EXIT_OK, fail};
-use crate::incident::{Draft, Folder, IntendedStart, is_incident_folder};
+use crate::incident::{Draft, Folder, IntendedStart};
+use crate::incident_place::is_incident_folder;
 use crate::input::{note_about_other_stores, note_ignored_input, open_store, report_unreadable};
 use crate::node_address::ConnectionOptions;
 use crate::output_file::{OutputFile, written_note};
@@ -138,7 +139,12 @@ fn write_incident(mut args: CommonArgs, path: &Path) -> Result<ExitCode, String>
     };
     Draft::new(&folder, &args, &analysis, &start)?.publish()?;
     let status = analysis.with_diagnosis(&outcome, |it| it.diagnosis.status().code());
-    let lines = folder.close(&args, |_| {})?.lines(&Layout::new(&args));
+    let closing = folder.close(&args, |_| {})?;
+    let lines = [
+        vec![closing.location(args.language)],
+        closing.step_lines(&Layout::new(&args)),
+    ]
+    .concat();
     Ok(args.print_result_lines(lines, status))
 }
 

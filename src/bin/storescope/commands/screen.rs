@@ -1,6 +1,6 @@
 //! Lays out the answer for one store on one screen, with its startup and its basis.
 
-use super::answer::Layout;
+use crate::answer::Layout;
 use crate::args::CommonArgs;
 use crate::wrap;
 use std::collections::BTreeSet;

@@ -7,6 +7,7 @@ use super::{Folder, file_with, sync_folder};
 use crate::args::CommonArgs;
 use crate::clock::now_ms;
 use crate::exported_set::read_export;
+use crate::incident_place::read_record;
 use crate::output_file::folder_of;
 use crate::progress::with_read_progress;
 use crate::unfinished_file::UnfinishedFile;
@@ -125,9 +126,8 @@ impl Draft {
         let mut above = folder.path.ancestors();
         let scratch = above.find(|it| it.is_dir()).unwrap_or(Path::new("."));
         let has_partitions = analysis.startup(&mut drop)?.outcome.broker.has_partitions();
-        let mut record = folder
-            .record()?
-            .unwrap_or_else(|| IncidentRecord::new(has_partitions));
+        let mut record =
+            read_record(&folder.path)?.unwrap_or_else(|| IncidentRecord::new(has_partitions));
         record.address = address_of(analysis, has_partitions);
         record
             .earlier_exports

@@ -2,21 +2,21 @@
 //!
 //! | module | job |
 //! |---|---|
-//! | `place` | Finds the folder of this stop of the broker, or a safe place for a new one. |
+//! | `choice` | Chooses the folder of this stop of the broker, or a new one. |
 //! | `draft` | Writes its files without names, and then publishes them. |
 //!
 //! Every file is replaced by a rename, and a list only by a longer one. An interrupted run
 //! therefore loses nothing.
 
+mod choice;
 mod draft;
-mod place;
 
 pub use draft::{Draft, IntendedStart};
-pub use place::{is_incident_folder, place_for_steps};
 
+use crate::answer::Layout;
 use crate::args::CommonArgs;
 use crate::clock::now_ms;
-use crate::commands::answer::Layout;
+use crate::incident_place::{existing, read_record, state_of};
 use crate::input::open_first;
 use crate::terminal::{discard_notes_after, note_count};
 use crate::unfinished_file::UnfinishedFile;
@@ -47,10 +47,15 @@ pub struct Closing {
 }
 
 impl Closing {
-    /// Names the folder, and lists the steps that concern it.
-    pub fn lines(&self, layout: &Layout) -> Vec<String> {
+    /// Says where the folder is.
+    pub fn location(&self, language: Language) -> String {
         let facts = facts! { path = self.path.display().to_string() };
-        let mut lines = layout.headline(&layout.language.sentence(keys::CLOSING_FOLDER, &facts));
+        language.plain(keys::CLOSING_FOLDER, &facts)
+    }
+
+    /// Lists the steps that remain, after an empty line, if anything is lost.
+    pub fn step_lines(&self, layout: &Layout) -> Vec<String> {
+        let mut lines = Vec::new();
         let mut steps = self.steps.clone();
         steps.retain(|step| self.has_startup || step.purpose == StepPurpose::Resend);
         if self.has_losses && !steps.is_empty() {
@@ -100,12 +105,6 @@ impl Folder {
         visited.map_err(|error| self.describe(name, error))
     }
 
-    pub fn record(&self) -> Result<Option<IncidentRecord>, String> {
-        let parse = |json: Vec<u8>| IncidentRecord::parse(&json);
-        let parsed = self.read(files::RECORD)?.map(parse).transpose();
-        parsed.map_err(|error| self.describe(files::RECORD, error))
-    }
-
     /// Gives a finished file its name in the folder, and makes that survive a power failure.
     fn publish(&self, name: &str, file: UnfinishedFile) -> Result<(), String> {
         let named = file
@@ -122,7 +121,7 @@ impl Folder {
     /// Returns the store as it was, and the record with the counts of the lists and the journal.
     pub fn open(&self, language: Language) -> Result<(Outcomes, IncidentRecord), String> {
         let absent = || self.describe(files::RECORD, io::Error::from(io::ErrorKind::NotFound));
-        let mut record = self.record()?.ok_or_else(absent)?;
+        let mut record = read_record(&self.path)?.ok_or_else(absent)?;
         self.count(&mut record)?;
         let path = self.path.join(files::CAPSULE);
         let args = CommonArgs {
@@ -172,6 +171,15 @@ impl Folder {
         Ok(())
     }
 
+    /// Notes that the store's present files belong to this stop, if the folder exists.
+    pub fn note_state(&self, args: &CommonArgs) -> Result<(), String> {
+        let Some(mut record) = read_record(&self.path)? else {
+            return Ok(());
+        };
+        record.add_state(&state_of(args)?.0);
+        self.write(files::RECORD, record.to_json().as_bytes())
+    }
+
     /// Notes what has become of the store, writes the report, and returns the remaining steps.
     /// `update` changes the record's starts.
     pub fn close(
@@ -183,12 +191,12 @@ impl Folder {
         let (outcomes, mut record) = self.open(language)?;
         update(&mut record.starts);
         record.count_saved();
-        record.add_state(&place::state_of(args)?.0);
+        record.add_state(&state_of(args)?.0);
         self.write(files::RECORD, record.to_json().as_bytes())?;
 
         let folder = self.path.to_string_lossy();
         let invocation = Invocation {
-            incident: Some(place::existing(&self.path)),
+            incident: Some(existing(&self.path)),
             ..crate::input::invocation_of_paths(args)
         };
         let advised = report::advised_steps(outcomes.0.clone(), &invocation, language);

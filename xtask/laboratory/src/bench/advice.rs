@@ -87,18 +87,18 @@ fn measure(storescope: &Path, real: &RealBroker, name: &str, with_page: bool) ->
 
 /// Measures the repair of the only copy, and then restores the damage.
 fn repair_and_revert(storescope: &Path, store: &Store) -> Result<Cost> {
-    let undo = workspace::target_dir()?.join("bench/undo.zip");
+    let incident = workspace::target_dir()?.join("bench/incident");
     let run = |options: &str| {
         let mut program = std::process::Command::new(storescope);
         program
             .arg("repair")
             .arg(&store.folder)
             .args(options.split(' '))
-            .arg(&undo);
+            .arg(&incident);
         Cost::of(&mut program, store, &[0, 1])
     };
-    let cost = run("--replicas 1 --in-place --undo")?;
+    let cost = run("--replicas 1 --in-place --incident")?;
     run("--revert")?;
-    fs::remove_file(&undo)?;
+    fs::remove_dir_all(&incident)?;
     Ok(cost)
 }

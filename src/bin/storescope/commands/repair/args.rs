@@ -80,7 +80,7 @@ pub enum Mode {
     Print,
     /// Write a repaired copy into this folder.
     Copy(PathBuf),
-    /// Repair the store itself, with this undo file. An empty path leaves it to the incident folder.
+    /// Repair the store itself, with this undo file. An empty path means the incident folder's.
     InPlace(PathBuf),
     /// Restore the store from this undo file. If that is forced, other files may have new times.
     Revert { undo: PathBuf, is_forced: bool },

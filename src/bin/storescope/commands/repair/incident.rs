@@ -5,7 +5,8 @@ use super::choice::{BEST_PLAN_NUMBER, Choice};
 use super::in_place::SavedRepair;
 use super::target::named_folders;
 use crate::args::CommonArgs;
-use crate::incident::{Closing, Draft, Folder, IntendedStart, is_incident_folder};
+use crate::incident::{Closing, Draft, Folder, IntendedStart};
+use crate::incident_place::{is_incident_folder, read_record};
 use crate::output_file::folder_of;
 use crate::store_writer::Error;
 use crate::terminal::queue_note;
@@ -90,7 +91,7 @@ pub fn undo_files(args: &CommonArgs, path: &Path) -> Result<Vec<PathBuf>> {
     if !is_incident_folder(path) {
         return Ok(vec![path.to_owned()]);
     }
-    let record = Folder::at(path).record().map_err(Error::other)?;
+    let record = read_record(path).map_err(Error::other)?;
     let starts = record.iter().flat_map(|record| &record.starts);
     let mut files: Vec<PathBuf> = Vec::new();
     for start in starts {

@@ -7,8 +7,8 @@ use super::result::{Assessment, Recovered, RepairResult, WrittenTo};
 use super::settings::{PathSettings, Replacement};
 use super::target::Target;
 use super::uncopied::{self, Remaining, UncopiedLog};
+use crate::answer::Layout;
 use crate::args::CommonArgs;
-use crate::commands::answer::Layout;
 use crate::exit::{EXIT_NEEDS_ATTENTION, EXIT_OK, attention_status};
 use crate::incident::Closing;
 use crate::store_writer::links::Link;
@@ -75,6 +75,7 @@ impl<'a> Report<'a> {
         choice: &Choice<'_>,
         uncopied: Result<Remaining, Error>,
     ) -> ExitCode {
+        self.add_folder();
         if !is_complete(&uncopied) || has_unready_nodes(&uncopied) {
             self.closing
                 .iter_mut()
@@ -211,11 +212,18 @@ impl<'a> Report<'a> {
     fn add_undo_file(&mut self, undo: &UndoFile) {
         self.add_text(keys::REPAIR_REPAIRED, facts! {});
         self.lines.push(revert_command(self.args, undo.path()));
+        self.add_folder();
         if undo.discarded_bytes > 0 {
             self.add_text(
                 keys::REPAIR_DISCARDED,
                 facts! { bytes = undo.discarded_bytes },
             );
+        }
+    }
+
+    fn add_folder(&mut self) {
+        if let Some(closing) = &self.closing {
+            self.add_sentence(&closing.location(self.args.language));
         }
     }
 
@@ -446,7 +454,7 @@ impl<'a> Report<'a> {
         if !self.args.json {
             let layout = Layout::new(self.args);
             self.lines
-                .extend(self.closing.iter().flat_map(|it| it.lines(&layout)));
+                .extend(self.closing.iter().flat_map(|it| it.step_lines(&layout)));
             return self.args.print_result_lines(self.lines, status);
         }
         let mut answer = serde_json::json!({

@@ -113,13 +113,19 @@ impl Followed {
         self.has_stall = has_any(&STALLS) && !text.contains("prevents that");
     }
 
-    /// The problems count no losses if the first advice is to restore files, but the list does.
+    /// The problems count no losses if the first advice is to restore files, but the lists do.
     fn count_listed_losses(&mut self, folder: &Path) -> Result<()> {
-        let list = folder.join("lost.csv");
-        if list.exists() {
-            let rows = fs::read_to_string(list)?.lines().skip(1).count();
-            self.counted_losses = self.counted_losses.max(rows.try_into()?);
+        let mut listed = 0;
+        for entry in fs::read_dir(folder)? {
+            let incident = entry?.path();
+            for (name, header_lines) in [("lost.csv", 1), ("resend.jsonl", 0)] {
+                if incident.join(name).exists() {
+                    let list = fs::read_to_string(incident.join(name))?;
+                    listed += list.lines().skip(header_lines).count();
+                }
+            }
         }
+        self.counted_losses = self.counted_losses.max(listed.try_into()?);
         Ok(())
     }
 
