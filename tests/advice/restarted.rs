@@ -26,6 +26,9 @@ fn the_repair_leaves_no_stale_entry_and_exports_what_stays_truncated() {
     let export = fs::read_to_string(folder.join("resend.jsonl")).unwrap();
     assert!(export.lines().count() >= 765, "{}", export.lines().count());
     assert!(!export.contains(r#""received""#));
+    // After the resend, a real broker had 12 of these twice in their topic.
+    let report = fs::read_to_string(folder.join("report.html")).unwrap();
+    assert!(report.contains("One group was retrying 17 of them"));
 }
 
 /// The producer's record shows 13 acknowledged messages in that period that the store lacks.

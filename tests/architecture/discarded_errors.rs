@@ -48,6 +48,10 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
         &[("rocketmq/open/misplaced_log", "ends_in_log"), ("bytes/store/disk/host", "open")],
     ),
     (
+        "A folder that only has a likely name may be another user's. It is not continued, and naming it gives the error.",
+        &[("bin/storescope/incident_place", "read_record")],
+    ),
+    (
         "A failing disk must not prevent a capsule. The file gets no checksum, and the store has recorded the failed read.",
         &[("view/capsule/pack", "checksum_of_data")],
     ),

@@ -91,7 +91,13 @@ fn steps_for_lists(
         .into_iter()
         .flatten()
         .map(|text| step(text, Vec::new(), []));
-    let resend = pending.map(|text| step(text, Vec::new(), command));
+    let retries = for_count(
+        keys::CLOSING_STEP_RETRIES,
+        record.total(|it| it.exported.retries),
+        &resend,
+    );
+    let resend =
+        pending.map(|text| step(text.then(retries.unwrap_or_default()), Vec::new(), command));
     let purpose = StepPurpose::Resend;
     let steps = resend.into_iter().chain(others);
     steps

@@ -11,7 +11,7 @@ pub fn line_digest(line: &str) -> String {
     hex(&Sha256::digest(line))
 }
 
-/// The exported messages of one topic. Each counts once.
+/// The exported messages of one topic. Each counts once in the total.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ResendCounts {
     pub sent: u64,
@@ -20,6 +20,8 @@ pub struct ResendCounts {
     /// Only their producer can send them: the transaction is undecided, or the body is unusable.
     pub held: u64,
     pub pending: u64,
+    /// Those of the `pending` ones that only one group was still retrying.
+    pub retries: u64,
 }
 
 impl ResendCounts {
@@ -46,6 +48,12 @@ impl Journal<'_> {
             received: Option<IgnoredAny>,
             transaction: Option<IgnoredAny>,
             compressed: Option<IgnoredAny>,
+            properties: Option<Properties>,
+        }
+        #[derive(Deserialize)]
+        struct Properties {
+            #[serde(rename = "RETRY_TOPIC")]
+            retry_topic: Option<IgnoredAny>,
         }
         let labels: Labels = serde_json::from_str(line)?;
         let (digest, counts) = (line_digest(line), &mut record.topic(&labels.topic).exported);
@@ -58,6 +66,8 @@ impl Journal<'_> {
         } else if labels.received.is_some() {
             &mut counts.received
         } else {
+            let is_retry = labels.properties.is_some_and(|it| it.retry_topic.is_some());
+            counts.retries = counts.retries.saturating_add(is_retry.into());
             &mut counts.pending
         };
         *count = count.saturating_add(1);
