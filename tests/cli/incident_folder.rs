@@ -124,6 +124,12 @@ fn a_later_repair_keeps_the_lists_and_marks_what_it_saves() {
     assert_eq!(incident_folder(&store), folder);
     assert!(read(&folder, "resend.jsonl").starts_with(&lines));
     assert!(read(&folder, "resend.jsonl.saved").lines().count() > 10_000);
+    run(
+        &format!("repair --revert {}", folder.display()),
+        &store.store,
+        &[],
+    );
+    assert_eq!(read(&folder, "resend.jsonl.saved"), "");
 }
 
 #[test]
@@ -174,4 +180,16 @@ fn a_repair_that_is_stopped_anywhere_keeps_its_lists_and_its_folder() {
         );
     }
     assert!(stops >= 6, "{stops}");
+}
+
+#[test]
+fn a_folder_of_format_1_still_opens() {
+    let stored = Scratch::unpack("released/incident-1");
+    let report = closing_report(&stored.store, "--no-redact", "closing.md");
+    assert!(
+        report.contains("repaired and verified") && report.contains("Topic Orders"),
+        "{report}"
+    );
+    assert!(report.contains("78 messages are gone"), "{report}");
+    assert!(read(&stored.store, "closing.md.svg").contains("After the repair"));
 }

@@ -104,6 +104,7 @@ impl Analysis {
                 loss.store_timestamp
                     .into_iter()
                     .for_each(|it| topic.extend_period(it));
+                topic.has_timeless |= loss.store_timestamp.is_none();
                 lists.list(&loss);
             }
         };

@@ -50,10 +50,12 @@ pub struct RecordedStart {
 
 /// What happened to the messages of one topic.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
+#[serde(rename_all = "camelCase", default)]
 pub struct TopicAccount {
     /// The store times of the first and the last affected message, in Unix milliseconds.
     pub period: Option<(i64, i64)>,
+    /// True if the time of some of those messages is destroyed.
+    pub has_timeless: bool,
     pub groups: BTreeMap<String, GroupEffect>,
     /// The counts are those of the folder's other files when it was last opened.
     pub saved: u64,

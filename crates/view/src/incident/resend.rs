@@ -13,6 +13,7 @@ pub fn line_digest(line: &str) -> String {
 
 /// The exported messages of one topic. Each counts once in the total.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
 pub struct ResendCounts {
     pub sent: u64,
     /// Every known group had received them.

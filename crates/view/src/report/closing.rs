@@ -1,11 +1,12 @@
 //! The closing report of an incident folder: what happened, what was done, what became of each
 //! topic's messages, and what is still to do.
 
-use super::document::{Block, ColumnKey, Document, count_cell, monospace};
+use super::document::{Block, ColumnKey, Document, count_cell, join_sentences, monospace};
 use super::first_page::{metadata_lines, redaction_notice, write_author_notes};
-use super::picture::result_diagram;
+use super::picture::{result_diagram, svg_file};
 use super::{Format, Outcomes, ReportContext, ReportOptions};
 use super::{html, json_members, markdown, prepare_evidence, saved_picture};
+use crate::diagram::caption::Caption;
 use crate::incident::{IncidentRecord, RecordedStart, TopicAccount, remaining_steps};
 use crate::results::plans::changes_to_files;
 use crate::summary::{DescribedStep, Diagnosed, Invocation, join_clauses};
@@ -23,11 +24,14 @@ pub fn closing_report(
     if let Some(mut aliases) = prepare_evidence(&mut outcomes, &mut [], options.with_names) {
         record.redact(&mut aliases);
     }
-    let context = || ReportContext::new(&outcomes, options, &[]);
+    let context = || ReportContext {
+        is_closing: true,
+        ..ReportContext::new(&outcomes, options, &[])
+    };
     match options.format {
         Format::Html => html::render(&blocks(&context(), &record), options),
         Format::Markdown => markdown::render(&blocks(&context(), &record), options),
-        Format::Svg => saved_picture::render(&context()),
+        Format::Svg => picture(&context(), &record),
         Format::Json => {
             let mut members = json_members(outcomes.0, options);
             members.insert("incident".to_owned(), serde_json::json!(record));
@@ -54,6 +58,24 @@ pub fn advised_steps(
     diagnosed.summary(&[], language, invocation).steps
 }
 
+fn has_unlisted(record: &IncidentRecord) -> bool {
+    record.starts.iter().any(|start| start.has_unlisted_losses)
+}
+
+/// Returns the picture as a file of its own.
+fn picture(report: &ReportContext<'_>, record: &IncidentRecord) -> String {
+    let language = report.language;
+    let all = Vec::from_iter(record.topics.values());
+    let caption = Caption {
+        title: language.text(keys::CLOSING_TITLE).to_owned(),
+        verdict: report.incident.cause.to_string(),
+        lead: join_sentences(account(&all, has_unlisted(record), language)).to_string(),
+        ..Caption::default()
+    };
+    let diagram = result_diagram(report, None).unwrap_or_else(saved_picture::nothing);
+    svg_file(&caption.around(diagram, language))
+}
+
 fn blocks(report: &ReportContext<'_>, record: &IncidentRecord) -> Vec<Block> {
     let language = report.language;
     let mut document = Document {
@@ -62,9 +84,10 @@ fn blocks(report: &ReportContext<'_>, record: &IncidentRecord) -> Vec<Block> {
     };
     document.push(Block::Title(language.text(keys::CLOSING_TITLE).to_owned()));
     document.push(Block::Metadata(metadata_lines(report)));
-    let unlisted = record.starts.iter().any(|start| start.has_unlisted_losses);
+    let unlisted = has_unlisted(record);
     let all = Vec::from_iter(record.topics.values());
-    document.paragraph(account(&all, unlisted, language));
+    let how = unlisted.then(|| language.sentence(keys::CLOSING_FIND_UNLISTED, &facts! {}));
+    document.paragraph(account(&all, unlisted, language).chain(how));
     write_author_notes(report.options, &mut document);
 
     document.heading(keys::CLOSING_HAPPENED);
@@ -126,7 +149,14 @@ fn account(
 fn period(topics: &[&TopicAccount], language: Language) -> Option<Sentence> {
     let periods = topics.iter().filter_map(|topic| topic.period);
     let (from, to) = periods.reduce(|one, other| (one.0.min(other.0), one.1.max(other.1)))?;
-    Some(language.sentence(keys::CLOSING_PERIOD, &facts! { from = from, to = to }))
+    let mut facts = facts! { from = from };
+    facts.extend((from != to).then(|| ("to".into(), to.into())));
+    let key = if topics.iter().any(|topic| topic.has_timeless) {
+        keys::CLOSING_PERIOD_IN_PART
+    } else {
+        keys::CLOSING_PERIOD
+    };
+    Some(language.sentence(key, &facts))
 }
 
 /// The evidence has only the plans for the first state of the store.

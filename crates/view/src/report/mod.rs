@@ -263,6 +263,8 @@ struct ReportContext<'r> {
     outcome: &'r Outcome,
     /// It is `None` unless the steps repair the store.
     repaired: Option<&'r RepairedStartup>,
+    /// True for the report of an incident folder, whose startup is in the past.
+    is_closing: bool,
     options: &'r ReportOptions,
     figures: &'r [FigureRecords],
     incident: Incident,
@@ -308,6 +310,7 @@ impl<'r> ReportContext<'r> {
             evidence,
             outcome,
             repaired: repaired.as_ref(),
+            is_closing: false,
             options,
             figures,
             incident,

@@ -1,5 +1,6 @@
 //! Puts the picture of the startup after the repair below that of the startup without it.
 
+use super::ReportContext;
 use crate::common::store_state::StoreState;
 use crate::diagram::data::DiagramData;
 use crate::diagram::pin::{Pin, Pins};
@@ -18,7 +19,7 @@ pub(super) fn draw_outcomes(
     input: &DiagramInput<'_>,
     options: &TrackOptions<'_>,
     pins: Pins<'_>,
-    repaired: Option<&RepairedStartup>,
+    report: &ReportContext<'_>,
 ) -> Diagram {
     let language = input.language;
     let mut unrepaired = draw(input, options, pins);
@@ -26,7 +27,7 @@ pub(super) fn draw_outcomes(
     if !end.gets_ready() && !end.runs_without_directory() {
         unrepaired.diagram.mark_as_failed(language);
     }
-    let Some(repaired) = repaired else {
+    let Some(repaired) = report.repaired else {
         return unrepaired.diagram.with_legend(language);
     };
     let window = (unrepaired.scale.from, unrepaired.scale.to);
@@ -35,7 +36,7 @@ pub(super) fn draw_outcomes(
         (StoreState::Started, unrepaired.diagram),
         (StoreState::Repaired, repaired.diagram),
     ];
-    let is_past = is_saved_past(input.outcome);
+    let is_past = report.is_closing || is_saved_past(input.outcome);
     let parts = states.map(|(state, diagram)| (language.text(state.title_at(is_past)), diagram));
     Diagram::stacked(parts).with_legend(language)
 }

@@ -63,7 +63,7 @@ pub(super) fn result_diagram(
         records.as_ref().filter(|_| !is_whole),
         |input, options, pins| {
             let has_tracks = axis::has_log(input) && report.outcome.end.kind != EndKind::Unreadable;
-            has_tracks.then(|| draw_outcomes(style, input, options, pins, report.repaired))
+            has_tracks.then(|| draw_outcomes(style, input, options, pins, report))
         },
     )
 }

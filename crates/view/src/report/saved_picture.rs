@@ -39,7 +39,7 @@ pub(super) fn render(report: &ReportContext<'_>) -> String {
     svg_file(&caption.around(diagram.unwrap_or_else(nothing), language))
 }
 
-fn nothing() -> Diagram {
+pub(super) fn nothing() -> Diagram {
     Diagram {
         width: super::picture::WIDTH,
         height: 0.0,

@@ -120,9 +120,14 @@ impl Folder {
 
     /// Returns the store as it was, and the record with the counts of the lists and the journal.
     pub fn open(&self, language: Language) -> Result<(Outcomes, IncidentRecord), String> {
-        let absent = || self.describe(files::RECORD, io::Error::from(io::ErrorKind::NotFound));
-        let mut record = read_record(&self.path)?.ok_or_else(absent)?;
+        let (outcomes, mut record) = self.open_uncounted(language)?;
         self.count(&mut record)?;
+        Ok((outcomes, record))
+    }
+
+    fn open_uncounted(&self, language: Language) -> Result<(Outcomes, IncidentRecord), String> {
+        let absent = || self.describe(files::RECORD, io::Error::from(io::ErrorKind::NotFound));
+        let record = read_record(&self.path)?.ok_or_else(absent)?;
         let path = self.path.join(files::CAPSULE);
         let args = CommonArgs {
             paths: vec![path.clone()],
@@ -188,9 +193,14 @@ impl Folder {
         update: impl FnOnce(&mut [RecordedStart]),
     ) -> Result<Closing, String> {
         let language = args.language;
-        let (outcomes, mut record) = self.open(language)?;
+        let (outcomes, mut record) = self.open_uncounted(language)?;
         update(&mut record.starts);
-        record.count_saved();
+        // The messages that a reverted repair had saved must be sent after all.
+        let is_reverted = record.starts.iter().any(|start| start.is_reverted);
+        if is_reverted && self.path.join(files::SAVED).exists() {
+            self.write(files::SAVED, &[])?;
+        }
+        self.count(&mut record)?;
         record.add_state(&state_of(args)?.0);
         self.write(files::RECORD, record.to_json().as_bytes())?;
 
