@@ -96,8 +96,11 @@ fn steps_for_lists(
         record.total(|it| it.exported.retries),
         &resend,
     );
-    let resend =
-        pending.map(|text| step(text.then(retries.unwrap_or_default()), Vec::new(), command));
+    let dry_run = folder.map(|_| language.sentence(keys::SCREEN_RESEND_DRY_RUN, &facts! {}));
+    let details = dry_run
+        .unwrap_or_default()
+        .then(retries.unwrap_or_default());
+    let resend = pending.map(|text| step(text.then(details), Vec::new(), command));
     let purpose = StepPurpose::Resend;
     let steps = resend.into_iter().chain(others);
     steps

@@ -130,7 +130,7 @@ fn write_incident(mut args: CommonArgs, path: &Path) -> Result<ExitCode, String>
         .filter(keeps_files)
         .or(Plan::unrepaired(plans));
     let plan = plan.filter(|plan| plan.expect.starts);
-    let plan = plan.ok_or(args.language.text(keys::CLOSING_ERROR_NO_STARTUP))?;
+    let plan = plan.ok_or(args.language.text(keys::REPAIR_ERROR_INCIDENT_NO_STARTUP))?;
     let index = plans.iter().position(|it| it == plan).unwrap_or(0);
     let start = IntendedStart {
         plan,

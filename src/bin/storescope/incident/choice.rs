@@ -50,14 +50,14 @@ impl Folder {
         }
         let path = match named {
             Some(named) if is_incident_folder(named) => {
-                return refuse(keys::CLOSING_ERROR_OTHER_STOP, named);
+                return refuse(keys::REPAIR_ERROR_INCIDENT_OTHER_STOP, named);
             }
             Some(named) if named.exists() && !is_empty_folder(named) => {
-                return refuse(keys::CLOSING_ERROR_NOT_EMPTY, named);
+                return refuse(keys::REPAIR_ERROR_INCIDENT_NOT_EMPTY, named);
             }
             Some(named) => named.to_owned(),
             None if parent.is_none() && is_volatile_for(args) => {
-                return refuse(keys::CLOSING_ERROR_VOLATILE, Path::new("."));
+                return refuse(keys::REPAIR_ERROR_INCIDENT_VOLATILE, Path::new("."));
             }
             None => new_name(parent.unwrap_or(Path::new(""))),
         };

@@ -110,7 +110,7 @@ pub fn undo_files(args: &CommonArgs, path: &Path) -> Result<Vec<PathBuf>> {
         }
     }
     if files.is_empty() {
-        return Err(Error::at(keys::CLOSING_ERROR_NO_UNDO, path));
+        return Err(Error::at(keys::REPAIR_ERROR_INCIDENT_NO_UNDO, path));
     }
     Ok(files)
 }

@@ -214,7 +214,7 @@ fn revert(args: &CommonArgs, disk: &mut HostDisk, path: &Path, is_forced: bool) 
         incident::note_reverted(args, &undo_path);
     }
     let (promise, links, other_change) =
-        last.ok_or_else(|| Error::at(keys::CLOSING_ERROR_NO_UNDO, path))?;
+        last.ok_or_else(|| Error::at(keys::REPAIR_ERROR_INCIDENT_NO_UNDO, path))?;
     Ok(Ending::Printed(
         Report::new(args, &promise).print_reverted(&links, other_change),
     ))
