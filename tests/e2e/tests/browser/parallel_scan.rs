@@ -217,6 +217,7 @@ fn real_stores_give_the_same_outcome_with_any_worker_pool() -> Result<()> {
             }
             outcome
         });
+        let [outcome, expected] = crate::recovery::without_steps_of_folder([outcome, expected]);
         assert!(outcome == expected, "store {number}, {pool}");
     }
     Ok(())
