@@ -184,7 +184,7 @@ fn a_repair_that_is_stopped_anywhere_keeps_its_lists_and_its_folder() {
 
 #[test]
 fn a_folder_of_format_1_still_opens() {
-    let stored = Scratch::unpack("released/incident-1");
+    let stored = Scratch::unpack("cli/incident-1");
     let report = closing_report(&stored.store, "--no-redact", "closing.md");
     assert!(
         report.contains("repaired and verified") && report.contains("Topic Orders"),
