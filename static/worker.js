@@ -1,8 +1,9 @@
 // Starts a worker of the page: the reader. No module, because a page that was opened from disk may start none.
 
+const CORES = Math.min(navigator.hardwareConcurrency ?? 2, 8);
 const CREW = {
-  workers: 2, // keep up with what a browser hands out
-  lanes: 4, // streams of one file at a time
+  workers: Math.max(CORES, 2), // keep up with what a browser hands out
+  lanes: Math.max(CORES, 4), // streams of one file at a time
   least: 4 << 20, // less is read before another worker has heard of it
   stripe: 128 << 20, // a stream takes as long to begin as to bring four megabytes
   pipe: 16 << 20, // so far a lane may be ahead: the notes of a stripe, where messages have a KiB

@@ -74,4 +74,4 @@ mod writing;
 
 pub use broker::RocketMq;
 pub use startup::queues::unit_summary::QueueFileScanner;
-pub use startup::record::summary::IntactRecordScanner;
+pub use startup::record::scanner::IntactRecordScanner;

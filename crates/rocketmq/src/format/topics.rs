@@ -37,9 +37,10 @@ pub fn is_internal(topic: &str) -> bool {
 
 #[inline]
 fn has_internal_name(topic: &[u8]) -> bool {
-    [SCHEDULE, SELF_TEST, "OFFSET_MOVED_EVENT", GIVEN_UP]
-        .iter()
-        .any(|name| name.as_bytes() == topic)
+    topic == SCHEDULE.as_bytes()
+        || topic == SELF_TEST.as_bytes()
+        || topic == GIVEN_UP.as_bytes()
+        || topic == b"OFFSET_MOVED_EVENT"
         || topic.starts_with(b"rmq_sys_")
         || topic.starts_with(b"RMQ_SYS_")
 }

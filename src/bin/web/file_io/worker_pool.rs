@@ -269,8 +269,8 @@ impl Lane {
     /// Scans the next bytes of the stream and queues the results.
     pub fn take(&mut self, bytes: &Uint8Array) {
         bytes.copy_to(self.scan.input_buffer(bytes.length() as usize));
-        if let Some(scanned) = self.scan.scan_buffered_bytes() {
-            pipe::encode_frame(scanned, &mut self.unsent);
+        for scanned in self.scan.scan_buffered_bytes() {
+            pipe::encode_frame(&scanned, &mut self.unsent);
         }
     }
 

@@ -216,7 +216,7 @@ fn scan_on_this_thread(file: Rc<dyn ReadAt>, task: ScanTask) -> StripeResults {
     scan.begin(0..size);
     let mut read_size = FIRST_READ_BYTES;
     let mut scanned_to = 0;
-    Box::new(std::iter::from_fn(move || {
+    let next_results = move || {
         if scanned_to >= size {
             return None;
         }
@@ -233,9 +233,10 @@ fn scan_on_this_thread(file: Rc<dyn ReadAt>, task: ScanTask) -> StripeResults {
             if file.read_exact_at(offset, scan.input_buffer(len)).is_err() {
                 break;
             }
-            if let Some(records) = scan.scan_buffered_bytes() {
-                scanned_to = records.stop;
-                return Some(records.clone());
+            let results = scan.scan_buffered_bytes();
+            if let Some(last) = results.last() {
+                scanned_to = last.stop;
+                return Some(results);
             }
         }
         // The scan has stopped. It can resume further on only if records are independent.
@@ -246,8 +247,9 @@ fn scan_on_this_thread(file: Rc<dyn ReadAt>, task: ScanTask) -> StripeResults {
         };
         scan.begin(scanned_to..size);
         // An empty range tells the caller that no further records were verified up to there.
-        Some(VerifiedRecordRange::empty_at(scanned_to))
-    }))
+        Some(vec![VerifiedRecordRange::empty_at(scanned_to)])
+    };
+    Box::new(std::iter::from_fn(next_results).flatten())
 }
 
 #[cfg(test)]

@@ -36,6 +36,15 @@ pub trait RecordScanner: Send + Sync {
     /// Scans the valid records at the start of `buffer`, and appends a summary of them to `output`.
     fn scan_records(&self, buffer: ScanBuffer<'_>, output: &mut Vec<u8>) -> ScanProgress;
 
+    /// Returns how many bytes of records [`Self::add_totals`] can use at once.
+    fn bytes_per_total(&self) -> u64 {
+        0
+    }
+
+    /// Adds what holds for several `results` to the output of the first of them. The worker still
+    /// has that output in its core's cache, and the main scan may then never read it.
+    fn add_totals(&self, _results: &mut [VerifiedRecordRange]) {}
+
     /// Serializes the scanner, so that a web worker can rebuild it with
     /// `storescope_engine::input::deserialize_scanner`.
     fn serialize_for_worker(&self) -> String;

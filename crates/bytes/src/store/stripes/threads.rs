@@ -138,9 +138,7 @@ impl ScanWorker {
             if self.file.read_exact_at(from, buffer).is_err() {
                 break;
             }
-            // Clone the finished output from a reused buffer. Many small writes to newly allocated
-            // memory would stall on cache lines that another core read last.
-            runs.extend(self.scan.scan_buffered_bytes().cloned());
+            runs.extend(self.scan.scan_buffered_bytes());
         }
         runs.push(self.scan.end());
         // Ignore a send error, which only means that the caller no longer needs the results.

@@ -17,7 +17,13 @@ pub struct StripeScanState {
     pending: Range<usize>,
     /// The file offset of the first unconsumed byte.
     offset: u64,
-    output: VerifiedRecordRange,
+    /// The results that wait for their totals.
+    results: Vec<VerifiedRecordRange>,
+    /// The length of the last output, which the next one will probably have too.
+    output_len: usize,
+    /// The bytes of records that were returned for all stripes so far. No more than these are held
+    /// back, so that a caller who wants only the first records does not wait for many.
+    returned_bytes: u64,
     /// How many more times the scan of this stripe may search for a record after an invalid one.
     resumptions_left: u8,
 }
@@ -46,7 +52,9 @@ impl StripeScanState {
             buffer: Vec::new(),
             pending: 0..0,
             offset: 0,
-            output: VerifiedRecordRange::default(),
+            results: Vec::new(),
+            output_len: 0,
+            returned_bytes: 0,
             resumptions_left: 0,
         }
     }
@@ -65,6 +73,7 @@ impl StripeScanState {
             0
         };
         (self.offset, self.pending, self.stripe) = (stripe.start, 0..0, stripe);
+        self.results.clear();
     }
 
     /// Returns the offset from which more bytes are needed, or `None` if this part of the file is
@@ -100,8 +109,22 @@ impl StripeScanState {
         self.buffer.get_mut(range).unwrap_or_default()
     }
 
-    /// Scans the bytes received so far, and returns the newly completed records, if any.
-    pub fn scan_buffered_bytes(&mut self) -> Option<&VerifiedRecordRange> {
+    /// Scans the bytes received so far, and returns the results that are complete. None is held
+    /// back once no more bytes are wanted.
+    pub fn scan_buffered_bytes(&mut self) -> Vec<VerifiedRecordRange> {
+        let result = self.next_result();
+        self.results.extend(result);
+        let held = (self.results.first()).map_or(0, |first| self.offset.abs_diff(first.start));
+        let enough = self.task.look.bytes_per_total().min(self.returned_bytes);
+        if held < enough && self.wants().is_some() {
+            return Vec::new();
+        }
+        self.returned_bytes = self.returned_bytes.saturating_add(held);
+        self.task.look.add_totals(&mut self.results);
+        std::mem::take(&mut self.results)
+    }
+
+    fn next_result(&mut self) -> Option<VerifiedRecordRange> {
         if let NextAction::FindRecord { .. } = self.next_action {
             self.guess_first_record();
         }
@@ -118,12 +141,12 @@ impl StripeScanState {
             left: self.task.size().saturating_sub(self.offset),
             until: usize_of(self.stripe.end.saturating_sub(self.offset)),
         };
-        self.output.notes.clear();
-        let progress = self.task.look.scan_records(buffer, &mut self.output.notes);
-        self.output.start = self.offset;
-        let valid_bytes = progress.good;
+        let mut notes = Vec::with_capacity(self.output_len.saturating_add(self.output_len / 8));
+        let progress = self.task.look.scan_records(buffer, &mut notes);
+        self.output_len = notes.len();
+        let (start, valid_bytes) = (self.offset, progress.good);
         self.consume(valid_bytes);
-        self.output.stop = self.offset;
+        let stop = self.offset;
         self.next_action = match progress.needs {
             Some(min_bytes) if min_bytes <= MAX_RECORD_BYTES && valid_bytes <= buffered_len => {
                 NextAction::ScanRecords { min_bytes }
@@ -131,7 +154,7 @@ impl StripeScanState {
             // The scanner stopped, asks for an oversized record, or ran past the buffered bytes.
             _ => self.skip_invalid_record(),
         };
-        (!self.output.is_empty()).then_some(&self.output)
+        (start < stop).then_some(VerifiedRecordRange { start, stop, notes })
     }
 
     /// Returns a result without records, which marks the end of this part of the file.

@@ -96,6 +96,7 @@ pub struct DispatchProperties<'r> {
 
 impl<'r> DispatchProperties<'r> {
     /// Extracts the properties from their raw bytes, as current releases do.
+    #[inline(always)]
     pub(crate) fn parse(bytes: &'r [u8]) -> Self {
         Self::parse_for_release(bytes, false)
     }
@@ -167,7 +168,7 @@ impl<'r> DispatchProperties<'r> {
     }
 
     /// Visits the index's hashes of the unique id, of each key and of the tag.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn for_each_key_hash(&self, topic: &[u8], mut visit: impl FnMut(i32)) {
         let prefix = java::hash_utf8(java::hash_utf8(0, topic), b"#");
         let mut hash = |prefix, text| visit(index_file::key_hash(java::hash_utf8(prefix, text)));
@@ -182,10 +183,12 @@ impl<'r> DispatchProperties<'r> {
 
     /// Returns true if every release finds the same id, keys and tag; see
     /// [`Self::parse_for_release`].
-    #[inline]
+    #[inline(always)]
     pub(crate) fn has_unambiguous_keys(&self) -> bool {
-        let mut values = [self.uniq_key, self.keys, self.tags].into_iter().flatten();
-        values.all(|value| message::find_separator([1], value).is_none())
+        let is_plain = |value: Option<&[u8]>| {
+            message::find_separator([1], value.unwrap_or_default()).is_none()
+        };
+        is_plain(self.uniq_key) && is_plain(self.keys) && is_plain(self.tags)
     }
 
     /// Returns the `KEYS` property without splitting it.

@@ -50,7 +50,7 @@ impl QueueEntryDigest {
 }
 
 /// Like [`QueueEntryDigest`], for entries of the key index.
-#[derive(Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct IndexEntryDigest {
     pub count: u64,
     sum: u64,
@@ -71,7 +71,7 @@ impl IndexEntryDigest {
 }
 
 /// A digest of the complete entries of one queue, each with its queue offset.
-#[derive(Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct EntryContentDigest {
     /// The sum over the log offsets and the sizes.
     pub places: u64,

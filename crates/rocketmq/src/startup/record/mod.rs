@@ -12,6 +12,7 @@
 //! | `run_totals` | Adds up a run of ordinary records. |
 //! | `summary` | Summarizes intact records, once for all versions. |
 //! | `survey` | Remembers a file as long runs, and the short ones in which a scan had to look. |
+//! | `scanner` | Summarizes and adds up records on the threads that read them. |
 //! | `summaries` | Moves through the runs and the summaries of a file. |
 //! | `log_scanner` | Validates the records of a file. |
 //! | `log_walker` | Walks through a file outside recovery, and past damage. |
@@ -24,6 +25,7 @@ pub(crate) mod log_scanner;
 pub(crate) mod log_walker;
 pub mod reject;
 pub(crate) mod run_totals;
+pub(crate) mod scanner;
 pub(crate) mod summaries;
 pub mod summary;
 mod survey;

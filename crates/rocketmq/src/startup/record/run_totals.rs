@@ -13,6 +13,7 @@ use crate::startup::record::entry_digest::{
     EntryContentDigest, IndexEntryDigest, QueueEntryDigest,
 };
 use foldhash::fast::FixedState;
+use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::HashMap;
 use std::ops::Range;
@@ -22,7 +23,7 @@ use storescope_bytes::store::{FileMemo, RecordedNotes};
 
 /// The totals of a run of at least one ordinary record. Log offsets are those that the records
 /// store, so callers must compare the first with the run's real offset.
-#[derive(Clone, Default)]
+#[derive(Clone, Default, Serialize, Deserialize)]
 pub(crate) struct RunTotals {
     pub messages: u64,
     pub log_offsets: Range<i64>,
@@ -38,8 +39,11 @@ pub(crate) struct RunTotals {
     pub queue_entries: QueueEntryDigest,
     pub queues: Vec<QueueTotals>,
     /// The summaries of the records that are not plain; see [`OrdinaryRecord::staged_summary`].
+    #[serde(skip)]
     pub staged: RunNotes,
+    #[serde(skip)]
     key_hashes: RunNotes,
+    #[serde(skip)]
     tag_hashes: RunNotes,
 }
 
@@ -65,7 +69,7 @@ impl RunNotes {
         }
     }
 
-    #[inline]
+    #[inline(always)]
     fn extend(&mut self, more: &[u8]) {
         if let Self::Own(bytes) = self {
             bytes.extend_from_slice(more);
@@ -109,7 +113,7 @@ pub(crate) struct KeyHashes<'h> {
 }
 
 /// The index entries of a run.
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Copy, Default, Serialize, Deserialize)]
 pub(crate) struct IndexTotals {
     pub digest: IndexEntryDigest,
     /// The log offset and the store time of the last message that has an entry.
@@ -133,7 +137,7 @@ impl IndexTotals {
 }
 
 /// The messages of one queue in a run.
-#[derive(Clone)]
+#[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct QueueTotals {
     pub topic: Box<[u8]>,
     pub id: i32,
@@ -144,14 +148,11 @@ pub(crate) struct QueueTotals {
 }
 
 /// The queue entry of a message, and its store time.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Serialize, Deserialize)]
 pub(crate) struct QueuedMessage {
     pub entry: Unit,
     pub store_ms: i64,
 }
-
-/// The indexes of a run's queues, by topic and queue id.
-type QueueIndexes<'t> = HashMap<(&'t [u8], i32), usize, FixedState>;
 
 impl RunTotals {
     /// Adds up records. Returns `None` unless they form a run of ordinary records.
@@ -160,12 +161,13 @@ impl RunTotals {
         const USUAL_QUEUES: usize = 100;
         let mut run = Self::default();
         run.queues.reserve(USUAL_QUEUES);
-        let mut indexes =
-            QueueIndexes::with_capacity_and_hasher(USUAL_QUEUES, FixedState::default());
+        // The digests of the entries already rely on the hashes of queues being different.
+        let mut indexes = HashMap::with_capacity_and_hasher(USUAL_QUEUES, FixedState::default());
         for record in records {
             let (fields, message) = (&record.fields, record.queued_message());
             let topic = fields.topic_bytes(record.texts);
-            let index = *(indexes.entry((topic, fields.queue_id))).or_insert(run.queues.len());
+            let hash = QueueEntryDigest::queue_hash(topic, fields.queue_id);
+            let index = *indexes.entry(hash).or_insert(run.queues.len());
             if index == run.queues.len() {
                 run.queues.push(QueueTotals {
                     topic: topic.into(),
@@ -187,15 +189,45 @@ impl RunTotals {
             queue.queue_offsets.end = fields.queue_offset.saturating_add(1);
             queue.last = message;
             queue.entries.add(fields.queue_offset, message.entry);
+            (run.queue_entries).add(hash, fields.queue_offset, fields.commit_log_offset);
             run.add(&record);
         }
         (run.messages > 0).then_some(run)
     }
 
+    /// Appends the totals as bytes, in which a worker can pass them on.
+    pub fn encode(&self, output: &mut Vec<u8>) -> Option<()> {
+        let [staged, keys, tags] =
+            [&self.staged, &self.key_hashes, &self.tag_hashes].map(RunNotes::bytes);
+        let notes = [staged?, keys?, tags?];
+        let lens = notes.each_ref().map(|bytes| bytes.len());
+        output.reserve(
+            lens.iter()
+                .sum::<usize>()
+                .saturating_add(size_of_val(self.queues.as_slice())),
+        );
+        rmp_serde::encode::write(output, &(self, lens)).ok()?;
+        notes
+            .iter()
+            .for_each(|bytes| output.extend_from_slice(bytes));
+        Some(())
+    }
+
+    /// Reverses [`Self::encode`].
+    pub fn decode(mut bytes: &[u8]) -> Option<Self> {
+        let (mut run, lens): (Self, [usize; 3]) = rmp_serde::from_read(&mut bytes).ok()?;
+        let all = [&mut run.staged, &mut run.key_hashes, &mut run.tag_hashes];
+        for (notes, len) in all.into_iter().zip(lens) {
+            notes.extend(bytes.split_off(..len)?);
+        }
+        Some(run)
+    }
+
     /// Adds the run that follows this one and returns true, unless the two do not form one run.
     pub fn try_append(&mut self, next: &Self) -> bool {
         let own = self.queues.iter().enumerate();
-        let indexes: QueueIndexes<'_> = own.map(|(at, it)| ((&*it.topic, it.id), at)).collect();
+        let indexes: HashMap<_, _, FixedState> =
+            own.map(|(at, it)| ((&*it.topic, it.id), at)).collect();
         let index_of = |queue: &QueueTotals| indexes.get(&(&*queue.topic, queue.id)).copied();
         let indexes = Vec::from_iter(next.queues.iter().map(index_of));
         let continues_queues = next.queues.iter().zip(&indexes).all(|(later, index)| {
@@ -289,7 +321,7 @@ impl RunTotals {
         self.messages == 0 || (log_offset == self.log_offsets.end && store_ms >= self.last_store_ms)
     }
 
-    #[inline]
+    #[inline(always)]
     fn add(&mut self, record: &OrdinaryRecord<'_>) {
         let fields = &record.fields;
         if self.messages == 0 {
@@ -305,9 +337,9 @@ impl RunTotals {
         let (keys, tag) = encoded.split_at_checked(keys).unwrap_or_default();
         self.keys.add(fields, keys);
         self.tags.add(fields, tag);
-        self.key_hashes.extend(keys.as_flattened());
-        self.tag_hashes.extend(tag.as_flattened());
-        self.queue_entries.add_message(fields, record.texts);
+        // Copying a hash of a known length needs no call.
+        keys.iter().for_each(|hash| self.key_hashes.extend(hash));
+        tag.iter().for_each(|hash| self.tag_hashes.extend(hash));
         if !record.staged_summary.is_empty() {
             self.staged.extend(record.staged_summary);
             let is_delayed = fields.topic_bytes(record.texts) == topics::SCHEDULE.as_bytes();

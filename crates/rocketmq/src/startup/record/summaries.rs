@@ -1,9 +1,9 @@
 //! Moves through a commit log file by its runs and by the summaries of its intact records.
 
 use super::run_totals::RunTotals;
-use super::summary::{self, IntactRecordScanner, RecordSummary};
-use super::survey::Surveyor;
-use std::ops::Range;
+use super::scanner::{IntactRecordScanner, ScannerOutput};
+use super::summary::{self, RecordSummary};
+use super::survey::{KnownRun, Surveyor};
 use std::rc::Rc;
 use storescope_bytes::store::ReadAt;
 use storescope_bytes::store::stripes::{ParallelScan, VerifiedRecordRange};
@@ -19,10 +19,12 @@ pub(crate) struct RecordSummaries<'f> {
     surveyor: Option<Surveyor<'f>>,
     /// The position of the known run that was found last, until the caller looks into it.
     known_run: Option<u64>,
+    /// True while the run that was offered last continues beyond the current piece.
+    has_offered_long_run: bool,
     scan: Option<ParallelScan>,
     /// The scan ends where the survey has the next run.
     scan_end: u64,
-    /// The current piece of records. Its start moves with the cursor.
+    /// The current piece of records, with only their summaries. Its start moves with the cursor.
     records: VerifiedRecordRange,
     /// The position of the cursor in the piece's notes.
     note_at: usize,
@@ -37,6 +39,7 @@ impl<'f> RecordSummaries<'f> {
             end,
             surveyor: None,
             known_run: None,
+            has_offered_long_run: false,
             scan: None,
             scan_end: 0,
             records: VerifiedRecordRange::default(),
@@ -60,11 +63,20 @@ impl<'f> RecordSummaries<'f> {
             self.surveyor = Surveyor::of(self.file);
         }
         let Some(run) = self.surveyor.as_ref()?.run_at(at) else {
-            return self.load_piece(at);
+            let long_run = self
+                .load_piece(at)
+                .and_then(|totals| self.offer_run(at, totals, true));
+            self.has_offered_long_run = long_run.is_some();
+            return long_run.or_else(|| self.offer_piece(at));
         };
         (self.known_run, self.scan, self.scan_end) = (Some(at), None, at);
-        let positions = at..at.saturating_add(run.totals.record_bytes());
-        (positions.end <= self.end && self.file.memo(&positions).is_some()).then_some(run.totals)
+        self.has_unedited(at, &run.totals).then_some(run.totals)
+    }
+
+    /// Returns true if the summarized part of the file still has all of the run at position `at`.
+    fn has_unedited(&self, at: u64, run: &RunTotals) -> bool {
+        let positions = at..at.saturating_add(run.record_bytes());
+        positions.end <= self.end && self.file.memo(&positions).is_some()
     }
 
     /// Returns the summary of the record at position `at`, if there is one.
@@ -72,6 +84,11 @@ impl<'f> RecordSummaries<'f> {
     pub fn at(&mut self, at: u64) -> Option<RecordSummary<'_>> {
         if self.records.stop <= at {
             self.load_piece(at);
+            self.offer_piece(at);
+        } else if self.has_offered_long_run {
+            self.has_offered_long_run = false;
+            self.surveyor.as_mut()?.forget_piece();
+            self.offer_piece(at);
         }
         if let Some(surveyor) = &mut self.surveyor {
             surveyor.visit_piece(at);
@@ -90,9 +107,10 @@ impl<'f> RecordSummaries<'f> {
         Some(summary)
     }
 
-    /// Moves on to the piece that has the position `at`. Returns its totals if it begins there, and
-    /// is a run that the survey lacks.
-    fn load_piece(&mut self, at: u64) -> Option<Rc<RunTotals>> {
+    /// Moves on to the piece that has the position `at`. Returns the totals of a longer run, if the
+    /// piece begins one there.
+    fn load_piece(&mut self, at: u64) -> Option<RunTotals> {
+        self.has_offered_long_run = false;
         if self.known_run.take() == Some(at) {
             self.surveyor.as_mut()?.divide(at);
         }
@@ -103,13 +121,44 @@ impl<'f> RecordSummaries<'f> {
                 ParallelScan::start_in_range(self.file, at..self.scan_end, IntactRecordScanner);
         }
         (self.records, self.note_at) = (self.scan.as_mut()?.range_around(at)?, 0);
-        let positions: Range<u64> = self.records.start..self.records.stop;
-        let surveyor = self.surveyor.as_mut()?;
-        if positions.start != at || !surveyor.is_unknown(&positions) {
-            return None;
-        }
-        let totals = Rc::new(summary::add_up(&self.records.notes)?);
-        surveyor.begin_piece(positions, totals.clone());
+        let output = ScannerOutput::of(&self.records.notes);
+        let is_wanted = self.surveyor.is_some() && self.records.start == at;
+        let totals = is_wanted.then(|| RunTotals::decode(output.totals));
+        self.records.notes.truncate(output.summaries.len());
+        totals
+            .flatten()
+            .filter(|totals| self.has_unedited(at, totals))
+    }
+
+    /// Like [`Self::offer_run`], for the current piece if it begins at position `at`.
+    fn offer_piece(&mut self, at: u64) -> Option<Rc<RunTotals>> {
+        let positions = self.records.start..self.records.stop;
+        let is_new = positions.start == at
+            && !positions.is_empty()
+            && self.surveyor.as_ref()?.is_unknown(&positions);
+        let totals = is_new.then(|| summary::add_up([self.records.notes.as_slice()]))??;
+        self.offer_run(at, totals, false)
+    }
+
+    /// Adds the run at position `at` to the survey and returns it, unless the survey has a part of
+    /// it.
+    fn offer_run(
+        &mut self,
+        at: u64,
+        totals: RunTotals,
+        is_divisible: bool,
+    ) -> Option<Rc<RunTotals>> {
+        let positions = at..at.saturating_add(totals.record_bytes());
+        let surveyor = self
+            .surveyor
+            .as_mut()
+            .filter(|it| it.is_unknown(&positions))?;
+        let totals = Rc::new(totals);
+        let run = KnownRun {
+            totals: totals.clone(),
+            is_divisible,
+        };
+        surveyor.begin_piece(positions, run);
         Some(totals)
     }
 }

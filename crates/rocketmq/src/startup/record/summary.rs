@@ -1,4 +1,4 @@
-//! Summarizes the intact records of a commit log file, on the threads that read it.
+//! Summarizes an intact record of a commit log file.
 //!
 //! A summary depends on neither the version nor the settings. Every recovery, every search for
 //! losses and `check` use the same summaries, and parse only the records that have none: damaged
@@ -18,7 +18,6 @@ use bytemuck::{Pod, Zeroable};
 use storescope_bytes::decode::Cursor;
 use storescope_bytes::decode::crc::rocketmq_crc32;
 use storescope_bytes::decode::num::{java_int, u32_bits, usize_of};
-use storescope_bytes::store::stripes::{RecordScanner, ScanBuffer, ScanProgress};
 use storescope_model::versions::release::{ActiveRules, ReleaseRuleSet as _};
 
 /// Returns the options for checking whether bytes form an intact message, independently of any
@@ -188,62 +187,6 @@ impl<'s> RecordSummary<'s> {
     }
 }
 
-/// Writes a summary of each consecutive intact record in one part of a file.
-pub struct IntactRecordScanner;
-
-impl RecordScanner for IntactRecordScanner {
-    fn find_first_record(&self, bytes: &[u8], _: u64) -> Option<usize> {
-        message::find_magic(bytes.get(usize_of(message::MAGIC_AT)..)?)
-    }
-
-    fn scan_records(&self, buffer: ScanBuffer<'_>, notes: &mut Vec<u8>) -> ScanProgress {
-        let mut good = 0;
-        let needs = loop {
-            let rest = buffer.bytes.get(good..).unwrap_or_default();
-            if good >= buffer.until {
-                break None;
-            }
-            let Ok(frame) = message::parse_size_and_magic(&mut Cursor::whole(rest), &mut ()) else {
-                break Some(8);
-            };
-            let size = usize::try_from(frame.total_size).ok();
-            let Some((size, version)) = size.zip(MessageVersion::from_magic(frame.magic)) else {
-                break None;
-            };
-            if rest.len() < size {
-                break Some(size);
-            }
-            if summarize_record(rest, size, version, notes).is_none() {
-                break None;
-            }
-            good = good.saturating_add(size);
-        };
-        ScanProgress { good, needs }
-    }
-
-    fn serialize_for_worker(&self) -> String {
-        "records".to_owned()
-    }
-
-    fn has_independent_records(&self) -> bool {
-        true
-    }
-
-    fn is_rarely_replayed(&self) -> bool {
-        true
-    }
-
-    fn for_each_excerpt(&self, notes: &[u8], visit: &mut dyn FnMut(u64, &[u8])) {
-        let mut position = 0u64;
-        for summary in RecordSummary::parse_all(notes) {
-            if !summary.excerpt.is_empty() {
-                visit(position, summary.excerpt);
-            }
-            position = position.saturating_add(summary.header.size.into());
-        }
-    }
-}
-
 /// Returns the part of `bytes` that the summary of their first record copies. Only op records are
 /// copied, because their bodies decide transactions. A reader of a record also needs the size and
 /// the magic code of the next one.
@@ -257,15 +200,15 @@ fn excerpt_of<'b>(bytes: &'b [u8], size: usize, topic: &[u8]) -> &'b [u8] {
     }
 }
 
-/// Appends the summary of the record in the first `size` bytes to `summaries`. Returns `None` if
-/// the record is not intact.
+/// Appends the summary of the record in the first `size` bytes to `summaries`, and returns the
+/// length of the excerpt that it ends with. Returns `None` if the record is not intact.
 #[inline(always)]
-fn summarize_record(
+pub(super) fn summarize_record(
     bytes: &[u8],
     size: usize,
     version: MessageVersion,
     summaries: &mut Vec<u8>,
-) -> Option<()> {
+) -> Option<usize> {
     let record = bytes.get(..size)?;
     let mut cursor = Cursor::whole(record);
     let frame = message::parse_size_and_magic(&mut cursor, &mut ()).ok()?;
@@ -315,7 +258,7 @@ fn summarize_record(
         });
     }
     summaries.extend_from_slice(excerpt);
-    Some(())
+    Some(excerpt.len())
 }
 
 /// Returns true if a record's lengths, ports, topic, body CRC and batch properties are all valid.
@@ -343,18 +286,21 @@ fn has_property_crc(record: &[u8], size: i32, properties: &[u8]) -> bool {
 }
 
 /// Adds up consecutive summaries. Returns `None` unless their records form a run.
-pub(super) fn add_up(summaries: &[u8]) -> Option<RunTotals> {
+pub(super) fn add_up<'s>(summaries: impl IntoIterator<Item = &'s [u8]>) -> Option<RunTotals> {
     RunTotals::of(
-        RecordSummary::parse_all(summaries).map(|summary| OrdinaryRecord {
-            fields: summary.fields(),
-            texts: summary.texts,
-            hashes: summary.hashes,
-            tags_code: summary.header.tags_code.into(),
-            staged_summary: match summary.header.flags & IS_STAGED {
-                0 => &[],
-                _ => summary.encoded,
-            },
-        }),
+        summaries
+            .into_iter()
+            .flat_map(RecordSummary::parse_all)
+            .map(|summary| OrdinaryRecord {
+                fields: summary.fields(),
+                texts: summary.texts,
+                hashes: summary.hashes,
+                tags_code: summary.header.tags_code.into(),
+                staged_summary: match summary.header.flags & IS_STAGED {
+                    0 => &[],
+                    _ => summary.encoded,
+                },
+            }),
     )
 }
 
@@ -362,7 +308,9 @@ pub(super) fn add_up(summaries: &[u8]) -> Option<RunTotals> {
 mod tests {
     use super::super::check_message::tests::encode_message;
     use super::super::check_message::{RecordCheckResult, check_message};
+    use super::super::scanner::IntactRecordScanner;
     use super::*;
+    use storescope_bytes::store::stripes::{RecordScanner, ScanBuffer};
 
     /// Every version, with every combination of the settings that validation uses.
     fn all_options(delays: &DelayLevels) -> Vec<RecordCheckOptions<'_>> {

@@ -18,11 +18,17 @@ pub(crate) const STEP_BYTES: u64 = 64 << 20;
 /// Steps end with a record, so each begins a little after a multiple of [`STEP_BYTES`].
 const STEP_DRIFT_BYTES: u64 = 64 << 10;
 
+/// Returns true if a step of recovery can end or begin at one of these positions.
+pub(super) fn is_at_step(positions: &Range<u64>) -> bool {
+    let step = (positions.end.saturating_sub(1) / STEP_BYTES).saturating_mul(STEP_BYTES);
+    positions.start < step.saturating_add(STEP_DRIFT_BYTES)
+}
+
 #[derive(Clone)]
 pub(super) struct KnownRun {
     pub totals: Rc<RunTotals>,
     /// True if it has several pieces.
-    is_divisible: bool,
+    pub is_divisible: bool,
 }
 
 /// The runs of one file, by their position.
@@ -37,19 +43,11 @@ struct Stretch {
 }
 
 impl Stretch {
-    fn is_at_step(&self) -> bool {
-        let step = self.positions.end.saturating_sub(1) / STEP_BYTES;
-        self.positions.start
-            < step
-                .saturating_mul(STEP_BYTES)
-                .saturating_add(STEP_DRIFT_BYTES)
-    }
-
     fn try_append(&mut self, next: &Self) -> bool {
         let is_appended = self.positions.end == next.positions.start
             && self.is_visited == next.is_visited
-            && !self.is_at_step()
-            && !next.is_at_step()
+            && !is_at_step(&self.positions)
+            && !is_at_step(&next.positions)
             && Rc::make_mut(&mut self.run.totals).try_append(&next.run.totals);
         if is_appended {
             self.positions.end = next.positions.end;
@@ -105,18 +103,19 @@ impl<'f> Surveyor<'f> {
         }
     }
 
-    /// Notes that the scan has reached a new piece, which counts as passed unless it is visited.
-    pub fn begin_piece(&mut self, positions: Range<u64>, totals: Rc<RunTotals>) {
+    /// Notes that the scan has reached new pieces, which count as passed unless they are visited.
+    pub fn begin_piece(&mut self, positions: Range<u64>, run: KnownRun) {
         self.end_piece();
-        let is_divisible = false;
         self.piece = Some(Stretch {
             positions,
-            run: KnownRun {
-                totals,
-                is_divisible,
-            },
+            run,
             is_visited: false,
         });
+    }
+
+    /// Takes back the last [`Self::begin_piece`].
+    pub fn forget_piece(&mut self) {
+        self.piece = None;
     }
 
     /// Notes that the scan looks at the record at `position`.
