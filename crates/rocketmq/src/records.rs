@@ -22,10 +22,11 @@ use crate::startup::record::run_totals::RunTotals;
 use crate::startup::record::summaries::RecordSummaries;
 use crate::startup::record::summary::{RecordSummary, integrity_options};
 use std::ops::Range;
+use std::rc::Rc;
 use storescope_bytes::decode::crc::rocketmq_crc32;
 use storescope_bytes::decode::num::{long_of, pos_of, u32_bits, u64_of, usize_of};
 use storescope_bytes::decode::{Cursor, CursorError};
-use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, Store, StorePath};
+use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, ResultsByFiles, Store, StorePath};
 use storescope_model::Location;
 
 /// The size of a record with no body, topic or properties.
@@ -362,6 +363,18 @@ pub fn commit_log_files(store: &Store) -> Vec<(i64, StorePath)> {
     let mut files: Vec<_> = starts.collect();
     files.sort();
     files
+}
+
+/// Returns what `compute` gives for the log of `store`. It runs once for all copies of the store
+/// that have the same log files, so its result must depend on nothing else.
+pub(crate) fn known_for_log<T: 'static>(
+    store: &Store,
+    compute: impl FnOnce() -> Result<T, ReadError>,
+) -> Result<Rc<T>, ReadError> {
+    let names = commit_log_files(store);
+    let files = names.iter().filter_map(|(_, path)| store.get(path));
+    let known = store.memo.get::<ResultsByFiles<_, T>>();
+    known.get_or_compute(&StorePath::new(""), names.clone(), files, compute)
 }
 
 /// Returns the log offset of the first commit log file, or 0 if there is none.

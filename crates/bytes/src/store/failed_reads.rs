@@ -5,10 +5,11 @@
 //! read, and the calling thread then reads that range through this wrapper.
 
 use super::stripes::{ScanTask, StripeResults};
-use super::{ReadAt, ReadError, Store, StorePath};
+use super::{FileMemo, ReadAt, ReadError, Store, StorePath};
 use crate::decode::num::u64_of;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::rc::Rc;
 
 /// The failed reads of one opened input. Every store that is derived from it shares them.
@@ -89,6 +90,10 @@ impl ReadAt for MonitoredFile {
 
     fn start_parallel_scan(&self, task: ScanTask) -> Option<StripeResults> {
         self.inner.start_parallel_scan(task)
+    }
+
+    fn memo(&self, range: &Range<u64>) -> Option<&FileMemo> {
+        self.inner.memo(range)
     }
 
     fn data_from(&self, offset: u64) -> Option<u64> {

@@ -3,7 +3,8 @@
 
 use super::Analysis;
 use crate::input;
-use std::collections::BTreeMap;
+use foldhash::fast::FixedState;
+use std::collections::{BTreeMap, HashSet};
 use std::ops::Range;
 use storescope_bytes::decode::num::u64_of;
 use storescope_bytes::store::{ReadError, Store, StorePath};
@@ -63,14 +64,16 @@ impl Analysis {
     /// result.
     pub fn intact_messages_after(&self, steps: &[Edit]) -> Result<IntactMessages, ReadError> {
         let edited = EditedRanges::of(steps);
-        let (mut counts, mut hashes) = (IntactMessages::default(), Vec::new());
+        let (mut counts, mut hashes) = (
+            IntactMessages::default(),
+            HashSet::with_hasher(FixedState::default()),
+        );
         self.visit_intact(&edit::apply(self.store(), steps)?, &edited, &mut |entry| {
             counts.remaining = counts.remaining.saturating_add(entry.messages);
-            hashes.push(entry.hash);
+            hashes.insert(entry.hash);
         })?;
-        hashes.sort_unstable();
         self.visit_intact(self.store(), &edited, &mut |entry| {
-            if hashes.binary_search(&entry.hash).is_err() && !edited.overlap(&entry.place) {
+            if !hashes.contains(&entry.hash) && !edited.overlap(&entry.place) {
                 counts.unreachable = counts.unreachable.saturating_add(entry.messages);
             }
         })?;
@@ -85,6 +88,17 @@ impl Analysis {
             count = count.saturating_add(entry.messages);
         })?;
         Ok(count)
+    }
+
+    /// Returns the files that `steps` do not name.
+    pub fn files_unedited_by(&self, steps: &[Edit]) -> Store {
+        let (edited, mut unedited) = (EditedRanges::of(steps), Store::new(self.store().name()));
+        for (path, file) in self.store().files() {
+            if edited.in_file(path).next().is_none() {
+                unedited.insert(path.clone(), file.clone());
+            }
+        }
+        unedited
     }
 
     /// Passes each intact message or batch in the `edited` files of `store` to `visit`, except

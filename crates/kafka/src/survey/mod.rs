@@ -4,7 +4,6 @@
 //!
 //! | module | purpose |
 //! |---|---|
-//! | `memo` | remembers what was computed from the same files |
 //! | `next_batch` | finds the next intact batch after damage |
 //! | `repair_traces` | padded batches, and the fillers of earlier releases |
 //! | `indexes` | the wrong entries of a segment's indexes |
@@ -16,7 +15,6 @@
 
 pub(crate) mod indexes;
 pub(crate) mod intact_batches;
-pub(crate) mod memo;
 pub(crate) mod next_batch;
 pub(crate) mod offset_evidence;
 pub(crate) mod repair_traces;

@@ -1,7 +1,6 @@
 //! Lists the segment files of a partition, and surveys each on first use.
 
 use super::indexes::IndexFiles;
-use super::memo::ResultsByFiles;
 use super::runs::{IntactBatch, SegmentSurvey, Surveyor, intact_batch_at};
 use crate::format::layout;
 use crate::release::SegmentReadMode;
@@ -9,7 +8,7 @@ use crate::startup::batches::BatchReader;
 use std::iter::once;
 use std::ops::Range;
 use std::rc::Rc;
-use storescope_bytes::store::{ReadAt, ReadError, Store, StorePath};
+use storescope_bytes::store::{ReadAt, ReadError, ResultsByFiles, Store, StorePath};
 
 /// The surveys, by read mode and by which indexes exist.
 type Surveys = ResultsByFiles<(SegmentReadMode, [bool; 2]), SegmentSurvey>;

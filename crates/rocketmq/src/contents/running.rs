@@ -421,6 +421,31 @@ impl<'r> RunningBroker<'r> {
         self.read_queue_entry(queue.and_then(|queue| locate_entry(queue, queue_offset)))
     }
 
+    /// Returns the entries at these queue offsets that [`Self::unit`] finds, with few reads.
+    pub fn units(
+        &self,
+        topic: &str,
+        queue_id: i32,
+        mut offsets: Range<i64>,
+    ) -> Result<Vec<Unit>, ReadError> {
+        let (queue, mut units) = (self.queue(topic, queue_id), Vec::new());
+        while let Some(first) = offsets.next() {
+            let Some((file, position)) = queue.and_then(|queue| locate_entry(queue, first)) else {
+                continue;
+            };
+            let in_file = i64::from(file.wrote.saturating_sub(position) / UNIT).max(1);
+            offsets.start = first.saturating_add(in_file).min(offsets.end);
+            let mut bytes = vec![[0; 20]; num::usize_of(offsets.start.abs_diff(first))];
+            (self.disk.reader(file.file))
+                .read_exact_at(pos_of(position.into()), bytes.as_flattened_mut())?;
+            let parse = |bytes: &[u8; 20]| {
+                consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ()).ok()
+            };
+            units.extend(bytes.iter().filter_map(parse));
+        }
+        Ok(units)
+    }
+
     /// Returns the entry at a queue offset even if it is below the minimum offset, as long as its
     /// file still exists.
     pub fn entry_ignoring_min_offset(

@@ -19,6 +19,7 @@ use crate::ids;
 use crate::records::{self, Record, RecordDetail, ScanItem};
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
+use std::rc::Rc;
 use storescope_bytes::store::{ReadError, Store};
 use storescope_model::facts;
 use storescope_model::history::MAX_LISTED;
@@ -38,7 +39,7 @@ pub(crate) struct EarlierLogTruncation {
     first_new_record: Option<Location>,
     /// The store times of the last record before the truncation and of the first one after it.
     old_end_ms: i64,
-    restart_ms: i64,
+    pub restart_ms: i64,
     /// The overwritten records were stored between the last kept one and the first survivor.
     last_kept_ms: Option<i64>,
     first_survivor_ms: i64,
@@ -91,7 +92,12 @@ struct StoreTimeRegression {
 impl EarlierLogTruncation {
     /// Returns the latest earlier truncation whose truncated records are not all overwritten yet,
     /// if there is one.
-    pub fn find(store: &Store) -> Result<Option<Self>, ReadError> {
+    pub fn find(store: &Store) -> Result<Option<Rc<Self>>, ReadError> {
+        let search = || Ok(Self::search(store)?.map(Rc::new));
+        Ok(records::known_for_log(store, search)?.as_ref().clone())
+    }
+
+    fn search(store: &Store) -> Result<Option<Self>, ReadError> {
         // The broker allocates the next file in advance, so the last one may hold only zeros.
         for (start, _) in records::commit_log_files(store).into_iter().rev().take(2) {
             match store_time_order(store, start)? {
@@ -178,6 +184,13 @@ impl EarlierLogTruncation {
         queue
             .and_then(|queue| queue.after_restart.as_ref())
             .is_some_and(|new| new.contains(&queue_offset))
+    }
+
+    /// Returns the offsets that a queue of a producer's topic has assigned twice.
+    pub fn reused_offsets(&self, topic: &str, queue_id: i32) -> Option<RangeInclusive<i64>> {
+        let queues = self.queues.0.get(topic.as_bytes());
+        let queues = queues.filter(|_| topics::is_producers_topic(topic.as_bytes()))?;
+        queues.get(&queue_id)?.reused_offsets()
     }
 
     /// Reports the truncation, and the queue offsets that it caused to be assigned twice. The count

@@ -8,6 +8,7 @@
 //! Source: `ScheduleMessageService#executeOnTimeUp`, `TransactionalMessageServiceImpl#check` (4.9
 //! and 5.x).
 
+mod decisions;
 mod expired;
 mod skipped;
 
@@ -23,6 +24,7 @@ use super::records::{self, Record};
 use super::release::Release;
 use super::startup::metadata::config;
 use crate::ids;
+use decisions::TRANSACTION_QUEUE;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use storescope_bytes::decode::num::pos_of;
@@ -51,9 +53,6 @@ const MAX_READS_PER_QUEUE: i64 = 200_000;
 
 /// The default of `transactionCheckMax`, as the property `TRANSACTION_CHECK_TIMES` has it.
 const LAST_CHECK: &[u8] = b"15";
-
-/// The id of the only queue of the half topic and of the op topic.
-const TRANSACTION_QUEUE: i32 = 0;
 
 /// Adds a finding to the outcome for each kind of message that will be delivered twice. Without
 /// `config/` the progress of the broker is unknown, so nothing is claimed.
@@ -266,15 +265,10 @@ impl QueueReader<'_> {
         committed: &TransactionCheckOffsets,
     ) -> Result<Vec<DelayedOrHalfMessage>, ReadError> {
         let half_offsets = self.offsets_to_read(topics::HALF, TRANSACTION_QUEUE, committed.half);
-        let mut decided = BTreeSet::new();
-        for offset in self.offsets_to_read(topics::OP, TRANSACTION_QUEUE, committed.op) {
-            // An op record lists the offsets of half messages that were committed or rolled back.
-            if let Some(record) = self.read(topics::OP, TRANSACTION_QUEUE, offset)? {
-                decided.extend(topics::parse_resolved_half_offsets(record.body()));
-            }
-        }
+        let op_offsets = self.offsets_to_read(topics::OP, TRANSACTION_QUEUE, committed.op);
+        let decided = decisions::decided_half_offsets(self.running, op_offsets)?;
         let mut undecided = Vec::new();
-        for offset in half_offsets.filter(|offset| !decided.contains(offset)) {
+        for offset in half_offsets.filter(|offset| decided.binary_search(offset).is_err()) {
             if let Some(record) = self.read(topics::HALF, TRANSACTION_QUEUE, offset)? {
                 let half = DelayedOrHalfMessage::from_record(&record, NO_DUE_TIME);
                 undecided.extend(half.map(|half| half.at_entry(offset)));

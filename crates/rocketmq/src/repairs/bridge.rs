@@ -112,7 +112,7 @@ pub(super) fn restore_or_fill_damaged_ranges(
             .map_err(|error| error.in_file(damage.file.as_str()))?;
     }
     // Rebuilding the queues would put these messages in the wrong place.
-    let mut misplaced = contradictions::find(&gapless_store)?;
+    let mut misplaced = contradictions::with_queues(&gapless_store)?;
     misplaced.retain(|it| matches!(it.damage, Damage::Header { .. }));
     let corrections = correct_fields(&gapless_store, &misplaced, with_property_crc)?;
     repair.edits.extend(corrections);

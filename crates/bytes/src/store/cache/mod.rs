@@ -20,9 +20,10 @@ mod tail;
 pub use super::scan_memory::MemoryBudget;
 
 use super::scan_memory::ScanMemory;
-use super::{Store, StorePath, TEMP_FILE};
+use super::{ReadAt, Store, StorePath, TEMP_FILE};
 use file::CachedFile;
 use std::cell::Cell;
+use std::collections::HashMap;
 use std::rc::Rc;
 
 /// The size threshold for caching a file. A smaller file costs only one short read, which the
@@ -73,12 +74,38 @@ impl Default for Cache {
     }
 }
 
+fn is_cached(file: &dyn ReadAt) -> bool {
+    file.memo(&(0..0)).is_some()
+}
+
+impl Store {
+    /// Takes each file from the cache of `earlier`, if its size and time on the host are the same.
+    /// The caller must have removed from `earlier` the files that it has changed since.
+    pub fn reuse_cached_files(&mut self, earlier: &Self) {
+        let cached = earlier.files.values().filter(|file| is_cached(*file));
+        let by_path: HashMap<_, _> = cached
+            .filter_map(|file| Some((file.host_path()?, file)))
+            .collect();
+        for file in self
+            .files
+            .values_mut()
+            .filter(|file| file.modified().is_some())
+        {
+            if let Some(known) = file.host_path().and_then(|path| by_path.get(path).copied())
+                && (known.size(), known.modified()) == (file.size(), file.modified())
+            {
+                *file = known.clone();
+            }
+        }
+    }
+}
+
 impl Cache {
-    /// Puts a new cache in front of the files of `store`.
+    /// Puts a new cache in front of the files of `store` that have none.
     pub fn wrap_store_files(store: &mut Store) -> Self {
         let mut cache = Self::default();
         for (path, file) in &mut store.files {
-            if file.size() > MIN_FILE_BYTES {
+            if file.size() > MIN_FILE_BYTES && !is_cached(file) {
                 let cached = CachedFile::new(file.clone(), cache.shared.clone());
                 cache.files.push((path.clone(), cached.clone()));
                 *file = cached;
@@ -145,9 +172,9 @@ impl Cache {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::store::ReadError;
     use crate::store::find::{DataEndScanner, end_of_data};
     use crate::store::stripes::{ParallelScan, ParallelScanLookup};
-    use crate::store::{ReadAt, ReadError};
 
     struct CountingFile(Vec<u8>, Cell<usize>);
 
@@ -177,6 +204,27 @@ mod tests {
         let mut bytes = vec![0; 32 << 20];
         bytes[..data].fill(1);
         bytes
+    }
+
+    #[test]
+    fn a_store_that_is_opened_again_keeps_the_cache_of_its_unchanged_files() {
+        let folder = tempfile::tempdir().unwrap();
+        let write = |name, len| std::fs::write(folder.path().join(name), vec![1; len]).unwrap();
+        let list = || crate::store::disk::open(folder.path(), &mut drop).unwrap();
+        write("kept", 100_000);
+        write("grown", 100_000);
+        let mut earlier = list();
+        Cache::wrap_store_files(&mut earlier);
+        write("grown", 100_001);
+        let mut later = list();
+        later.reuse_cached_files(&earlier);
+        later.record_failed_reads();
+        let new: Vec<_> = Cache::wrap_store_files(&mut later)
+            .files
+            .into_iter()
+            .map(|(path, _)| path)
+            .collect();
+        assert_eq!(new, [StorePath::new("grown")]);
     }
 
     #[test]

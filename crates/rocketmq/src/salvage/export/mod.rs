@@ -24,6 +24,7 @@ use base64::prelude::BASE64_STANDARD;
 use serde::Serialize;
 use std::borrow::Cow;
 use std::collections::{BTreeMap, HashSet};
+use std::rc::Rc;
 use storescope_bytes::decode::Cursor;
 use storescope_bytes::decode::num::u64_of;
 use storescope_bytes::store::overlay::Overlay;
@@ -150,7 +151,7 @@ struct Exporter<'e> {
     tables: &'e ConfigTables,
     committed: LowestCommittedOffsets<'e>,
     recovered: RecoveredLogState,
-    staged: StagedMessages,
+    staged: Rc<StagedMessages>,
     lost: LostRanges,
     /// The log offset of the first intact record that an earlier startup truncated, if any.
     survivors_from: Option<i64>,
@@ -248,7 +249,9 @@ impl<'e> Exporter<'e> {
             tables,
             committed: LowestCommittedOffsets::new(tables),
             recovered: RecoveredLogState::of(&recovery.outcome),
-            staged: StagedMessages::scan(store, truncation.as_ref(), progress)?,
+            staged: records::known_for_log(store, || {
+                StagedMessages::scan(store, truncation.as_deref(), progress)
+            })?,
             // A repair can make those records a part of the log again.
             survivors_from: truncation.map(|truncation| truncation.survivors_from.max(log_end)),
             exported_ids: HashSet::new(),

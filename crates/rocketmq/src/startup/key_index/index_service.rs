@@ -6,9 +6,9 @@
 //! messages are lost.
 
 use super::lazy_rebuild::{
-    DispatchRecord, PendingIndexEntries, RebuiltIndexFile, SlotState, key_hashes,
-    seconds_since_file_start,
+    DispatchRecord, PendingIndexEntries, RebuiltIndexFile, key_hashes, seconds_since_file_start,
 };
+use super::slots::SlotState;
 use crate::format::index_file::{HEADER, IndexHeader, SLOT, read_header};
 use crate::format::layout;
 use crate::format::message::{self, Transaction};

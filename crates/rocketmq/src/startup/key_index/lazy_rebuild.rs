@@ -4,7 +4,8 @@
 //! entries are therefore only counted and their records remembered. They are generated, exactly as
 //! the broker would write them, when the file is first read.
 
-use crate::format::index_file::{self, ENTRY, IndexEntry, IndexHeader, SLOT, entry_at, slot_at};
+use super::slots::{SlotState, SlotTable};
+use crate::format::index_file::{self, ENTRY, IndexEntry, IndexHeader, entry_at, slot_at};
 use crate::format::message::{Transaction, transaction};
 use crate::rules;
 use crate::startup::record::check_message::RecordCheckResult;
@@ -120,7 +121,7 @@ pub(crate) struct PendingIndexEntries {
     /// The content of the index file before this startup added entries.
     pub opened: Rc<dyn ReadAt>,
     pub header: IndexHeader,
-    slots: SlotTable,
+    pub slots: SlotTable,
     ranges: Vec<IndexedRecordRange>,
 }
 
@@ -225,34 +226,10 @@ impl PendingIndexEntries {
         });
     }
 
-    /// Marks the slots of `key_hashes` as taken in a file that this startup has created, and
-    /// returns how many of them were free.
-    pub fn occupy_slots_of_new_file(&mut self, key_hashes: &[i32], slot_count: i32) -> usize {
-        let page_len = to_usize(SLOTS_PER_PAGE);
-        let pages = &mut self.slots.pages;
-        pages.resize(
-            to_usize(slot_count).div_ceil(page_len).max(pages.len()),
-            None,
-        );
-        let mut opened = 0usize;
-        for hash in key_hashes {
-            let slot = hash.checked_rem(slot_count).unwrap_or(0);
-            if let Some(page) = pages.get_mut(to_usize(slot / SLOTS_PER_PAGE))
-                && let Some(state) = page
-                    .get_or_insert_with(|| vec![SlotState::Free; page_len].into())
-                    .get_mut(to_usize(slot % SLOTS_PER_PAGE))
-            {
-                opened = opened.wrapping_add((*state == SlotState::Free).into());
-                *state = SlotState::Taken;
-            }
-        }
-        opened
-    }
-
     /// Frees the in-memory copy of the hash slots. Called when the index file is full, because no
     /// more keys will be added.
     pub fn close(&mut self) {
-        self.slots.pages = Vec::new();
+        self.slots = SlotTable::new(self.opened.clone());
     }
 
     /// Adds the key hash and the log offset of the next entry to the digest of its range.
@@ -273,102 +250,6 @@ impl PendingIndexEntries {
             last.entries = last.entries.saturating_add(1);
         }
         slot.map_or(Ok(SlotState::Free), |slot| self.slots.occupy(slot, count))
-    }
-}
-
-/// The state of a hash slot in an index file.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum SlotState {
-    Free,
-    /// The slot holds the number of an existing entry.
-    Taken,
-    /// The slot holds an entry number that is negative or past the file's last entry.
-    OutOfRange,
-}
-
-impl SlotState {
-    /// Classifies the value of a slot. `count` is the number of the next entry.
-    fn classify(number: i32, count: i32) -> Self {
-        match number {
-            0 => Self::Free,
-            number if number > 0 && number <= count => Self::Taken,
-            _ => Self::OutOfRange,
-        }
-    }
-}
-
-/// The states of a file's hash slots. Startup needs to know only whether a slot is in use, not
-/// which entry it points to.
-struct SlotTable {
-    opened: Rc<dyn ReadAt>,
-    /// The slot states, in pages of [`SLOTS_PER_PAGE`]. Each page is read from the file on first
-    /// use.
-    pages: Vec<Option<Box<[SlotState]>>>,
-}
-
-const SLOTS_PER_PAGE: i32 = 4096;
-
-fn to_usize(number: i32) -> usize {
-    usize::try_from(number).unwrap_or(0)
-}
-
-impl SlotTable {
-    fn new(opened: Rc<dyn ReadAt>) -> Self {
-        Self {
-            opened,
-            pages: Vec::new(),
-        }
-    }
-
-    /// Marks a slot as taken and returns its previous state. `entry_number` is the number of the
-    /// entry that is being added.
-    fn occupy(&mut self, slot: i32, entry_number: i32) -> Result<SlotState, ReadError> {
-        let index_in_page = slot.checked_rem(SLOTS_PER_PAGE).unwrap_or(0);
-        let first_slot = slot.saturating_sub(index_in_page);
-        let page_index = to_usize(first_slot.checked_div(SLOTS_PER_PAGE).unwrap_or(0));
-        if !matches!(self.pages.get(page_index), Some(Some(_))) {
-            self.load_page(page_index, first_slot, entry_number)?;
-        }
-        let page = self.pages.get_mut(page_index).and_then(Option::as_mut);
-        // A slot after the end of a short file counts as free.
-        let Some(state) = page.and_then(|page| page.get_mut(to_usize(index_in_page))) else {
-            return Ok(SlotState::Free);
-        };
-        let previous = std::mem::replace(state, SlotState::Taken);
-        if previous == SlotState::OutOfRange {
-            // The cached state may be outdated: entries added since it was read can have made the
-            // slot's entry number valid. Check the slot again.
-            let number = self.read_slots(slot, 1)?.first().copied();
-            return Ok(SlotState::classify(number.unwrap_or(0), entry_number));
-        }
-        Ok(previous)
-    }
-
-    /// Reads and classifies the page of slots that begins at `first_slot`.
-    fn load_page(
-        &mut self,
-        page_index: usize,
-        first_slot: i32,
-        entry_number: i32,
-    ) -> Result<(), ReadError> {
-        if self.pages.len() <= page_index {
-            self.pages.resize(page_index.saturating_add(1), None);
-        }
-        let numbers = self.read_slots(first_slot, to_usize(SLOTS_PER_PAGE))?;
-        let classify = |number| SlotState::classify(number, entry_number);
-        if let Some(page) = self.pages.get_mut(page_index) {
-            *page = Some(numbers.into_iter().map(classify).collect());
-        }
-        Ok(())
-    }
-
-    /// Reads the original values of up to the given number of slots, starting at `first`.
-    fn read_slots(&self, first: i32, max: usize) -> Result<Vec<i32>, ReadError> {
-        let at = slot_at(first);
-        let left = usize_of(self.opened.size().saturating_sub(at) / SLOT);
-        let mut bytes = vec![[0; 4]; left.min(max)];
-        self.opened.read_exact_at(at, bytes.as_flattened_mut())?;
-        Ok(bytes.into_iter().map(i32::from_be_bytes).collect())
     }
 }
 

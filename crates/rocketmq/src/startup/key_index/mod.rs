@@ -4,6 +4,7 @@
 //!
 //! | module | purpose |
 //! |---|---|
+//! | `slots` | Tracks which hash slots are in use. |
 //! | `lazy_rebuild` | Computes the bytes of a rebuilt index file on demand. |
 //! | `index_service` | Reproduces `IndexService` and `IndexFile`. |
 //! | `runs` | Indexes a run of ordinary records at once. |
@@ -11,3 +12,4 @@
 pub(crate) mod index_service;
 pub(crate) mod lazy_rebuild;
 mod runs;
+mod slots;

@@ -46,7 +46,7 @@ impl StartupContext<'_> {
             }
             let hashes = run.index_hashes(with_tags)?;
             let opened = java_int(long_len(
-                pending.occupy_slots_of_new_file(&hashes, slot_count),
+                pending.slots.occupy_in_new_file(&hashes, slot_count),
             ));
             if self.settings.release.policy().counts_slots {
                 header.hash_slot_count = file.header.hash_slot_count.wrapping_add(opened);

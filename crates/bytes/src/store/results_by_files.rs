@@ -1,14 +1,14 @@
 //! Remembers results that depend only on the bytes of some files. The trials of one store share
 //! most of their files, and so most of these results.
 
+use super::same_bytes::origin_of;
+use super::{ReadAt, ReadError, StorePath};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::{Rc, Weak};
-use storescope_bytes::store::same_bytes::origin_of;
-use storescope_bytes::store::{ReadAt, ReadError, StorePath};
 
 /// The results of type `T` for a store and its edited copies. `V` is whatever else they depend on.
-pub(crate) struct ResultsByFiles<V, T>(RefCell<BTreeMap<StorePath, Vec<Entry<V, T>>>>);
+pub struct ResultsByFiles<V, T>(RefCell<BTreeMap<StorePath, Vec<Entry<V, T>>>>);
 
 impl<V, T> Default for ResultsByFiles<V, T> {
     fn default() -> Self {
