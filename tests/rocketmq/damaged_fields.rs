@@ -1,4 +1,5 @@
-//! A flipped bit that no checksum covers is found through the queue, and the repair undoes it.
+//! A flipped bit that no checksum covers is found through the queue or the index, and the repair
+//! undoes it.
 
 use crate::store::passes::{Message, QUEUES};
 use crate::support::incidents::LOG;
@@ -15,6 +16,43 @@ use tempfile::TempDir;
 
 const DAMAGED_MESSAGE: u64 = 403;
 const QUEUE: &str = "consumequeue/Orders/3/00000000000000000000";
+const INDEX: &str = "index/20261225120000000";
+const SLOTS: usize = 500;
+const INDEX_ENTRIES: usize = 2000;
+
+fn index_entry_at(number: usize) -> usize {
+    40 + 4 * SLOTS + 20 * number
+}
+
+/// Returns an index file with the unique id and the key of each message.
+fn index_of(messages: &[Message]) -> Vec<u8> {
+    let mut index = vec![0; index_entry_at(INDEX_ENTRIES)];
+    let mut count = 1u32;
+    for (number, message) in messages.iter().enumerate() {
+        for key in [
+            format!("Orders#{number:032X}"),
+            format!("Orders#k{number:09}"),
+        ] {
+            let hash = storescope_bytes::decode::java::hash(&key).unsigned_abs();
+            let slot = 40 + 4 * (hash as usize % SLOTS);
+            let entry = [
+                &hash.to_be_bytes()[..],
+                &message.log_offset.to_be_bytes(),
+                &[0; 4],
+                &index[slot..slot + 4],
+            ]
+            .concat();
+            index[index_entry_at(count as usize)..][..20].copy_from_slice(&entry);
+            index[slot..slot + 4].copy_from_slice(&count.to_be_bytes());
+            count += 1;
+        }
+    }
+    let (first, last) = (&messages[0], &messages[messages.len() - 1]);
+    let header = [first.time, last.time, 0, last.log_offset].map(u64::to_be_bytes);
+    index[..32].copy_from_slice(&header.concat());
+    index[32..40].copy_from_slice(&[count - 1, count].map(u32::to_be_bytes).concat());
+    index
+}
 
 /// A healthy store, and where the message to damage is in its log.
 struct Files {
@@ -26,6 +64,7 @@ impl Files {
     fn new(is_crashed: bool, tags: &[&str]) -> Self {
         let (mut log, mut record) = (Vec::new(), 0..0);
         let mut queues = vec![Vec::new(); QUEUES as usize];
+        let mut messages = Vec::new();
         for number in 0..800 {
             let mut message = Message::numbered(number, log.len() as u64);
             let tag = tags[message.queue_offset as usize % tags.len()];
@@ -44,9 +83,13 @@ impl Files {
                 record = log.len()..log.len() + bytes.len();
             }
             log.extend(bytes);
+            messages.push(message);
         }
         log.resize(1 << 20, 0);
-        let mut files = vec![(LOG.to_owned(), log)];
+        let mut files = vec![
+            (LOG.to_owned(), log),
+            (INDEX.to_owned(), index_of(&messages)),
+        ];
         for (id, mut queue) in queues.into_iter().enumerate() {
             queue.resize(4000, 0);
             files.push((format!("consumequeue/Orders/{id}/{:020}", 0), queue));
@@ -70,6 +113,10 @@ impl Files {
         let options = RecoveryOptions {
             release: Some("rocketmq-4.9.7".into()),
             disk_usage: Some(fixtures::disk::USAGE_PERCENT),
+            settings: [("maxHashSlotNum", SLOTS), ("maxIndexNum", INDEX_ENTRIES)]
+                .into_iter()
+                .map(|(name, value)| (name.to_owned(), value.to_string()))
+                .collect(),
             ..RecoveryOptions::default()
         };
         let analysis = Analysis::open(folder.path(), &options).unwrap();
@@ -108,6 +155,33 @@ fn a_flipped_bit_in_a_header_or_a_tag_is_corrected() {
         places
             .into_par_iter()
             .for_each(|at| files.assert_restored(LOG, at, at as u8 % 3));
+    }
+}
+
+#[test]
+fn a_flipped_bit_in_a_key_or_the_unique_id_is_corrected() {
+    for is_crashed in [false, true] {
+        let files = Files::new(is_crashed, &["paid"]);
+        let start = files.record.start + 88 + 848 + 9;
+        let end = files.record.end - "\x02TAGS\x01paid".len();
+        (start..end)
+            .into_par_iter()
+            .for_each(|at| files.assert_restored(LOG, at, 2 + at as u8 % 3));
+    }
+}
+
+/// A flip in the last character of the key would change its hash in the same way.
+#[test]
+fn a_flipped_bit_in_the_index_changes_no_key() {
+    let files = Files::new(false, &["paid"]);
+    let hash = index_entry_at(2 * DAMAGED_MESSAGE as usize + 2);
+    for bit in 0..7 {
+        let (_folder, analysis) = files.with_flipped_bit(INDEX, hash + 3, bit);
+        let outcome = analysis.outcome(&mut drop).unwrap();
+        assert!(
+            outcome.findings.iter().all(|it| it.id != "field-damaged"),
+            "bit {bit}"
+        );
     }
 }
 

@@ -1,9 +1,9 @@
-//! Reports the messages that a startup serves although their header or their tag is damaged.
+//! Reports the messages that a startup serves although their header, tag or key is damaged.
 
 use crate::analysis::losses::contradictions::{self, Contradiction, Damage};
-use crate::analysis::losses::queue_files;
 use crate::analysis::losses::tag_damage::TagDamage;
 use crate::contents::running::BrokerStateAfterStartup;
+use crate::format::layout::{FileRole, Layout};
 use crate::options::Settings;
 use crate::{ids, records, repairs};
 use storescope_bytes::store::{ReadError, Store};
@@ -28,7 +28,7 @@ impl DamagedFields {
             Damage::Tag(TagDamage::InEntry { place, .. }) => store.get(&place.file).is_some(),
             _ => found.proven_field().is_some(),
         };
-        let mut found = contradictions::find(&compared_files(startup))?;
+        let mut found = contradictions::find(&compared_files(startup), settings)?;
         found.retain(|it| it.offset < memory.log.max_offset() && remains(it));
         let edits = repairs::correct_fields(store, &found, settings.force_verify_prop_crc)?;
         Ok(Self {
@@ -39,7 +39,7 @@ impl DamagedFields {
 }
 
 /// Returns the repaired store without the log files that are not examined. It keeps the queues
-/// that a repair deletes, because their rebuilt entries would repeat the damage.
+/// and the index that a repair deletes, because their rebuilt entries would repeat the damage.
 fn compared_files(startup: &SimulatedStartup<'_>) -> Store {
     let mut store = startup.edited.clone();
     for (_, path) in records::commit_log_files(startup.found) {
@@ -47,9 +47,11 @@ fn compared_files(startup: &SimulatedStartup<'_>) -> Store {
             store.remove(&path);
         }
     }
-    for (path, ..) in queue_files(startup.found) {
-        if let (None, Some(file)) = (store.get(&path), startup.found.get(&path)) {
-            store.insert(path, file.clone());
+    for (path, role) in Layout::of(startup.found).files() {
+        if matches!(role, FileRole::Queue { .. } | FileRole::Index)
+            && let (None, Some(file)) = (store.get(path), startup.found.get(path))
+        {
+            store.insert(path.clone(), file.clone());
         }
     }
     store

@@ -205,6 +205,7 @@ impl<'s> ImpactAnalysis<'s> {
             Default::default()
         };
         consumer_offsets::find_unread_messages(startup, &release, &mut offsets, &mut items)?;
+        consumer_offsets::find_passed_messages(startup, &release, &mut offsets, &mut items)?;
         let retention = match startup.time_ms {
             Some(time_ms) => {
                 forecast_retention_after_startup(store, recovery, options, &release, time_ms)?

@@ -203,7 +203,7 @@ fn check_all_files(
     if context.settings.dledger_commit_log && layout::dledger_dir(context.store).is_none() {
         return Ok(());
     }
-    context.contradictions = contradictions::find(context.store)?;
+    context.contradictions = contradictions::find(context.store, &context.settings)?;
     context
         .contradictions
         .retain(|it| it.proven_field().is_some());

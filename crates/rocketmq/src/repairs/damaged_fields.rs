@@ -1,4 +1,4 @@
-//! Corrects the fields of intact records and of their queue entries that contradict each other.
+//! Corrects the fields of intact records and of their entries that contradict each other.
 
 use super::record::{self, QueueFields};
 use crate::analysis::losses::contradictions::{Contradiction, Damage};
@@ -38,11 +38,7 @@ pub(crate) fn correct_fields<'c>(
                 };
                 record::restore_with_queue_fields(&stored, found.offset, queue, with_property_crc)
             }
-            Damage::Tag(TagDamage::InRecord { position, bit }) => {
-                let flip =
-                    |(at, byte): (u64, &u8)| if at == *position { byte ^ bit } else { *byte };
-                Some((0..).zip(&stored).map(flip).collect())
-            }
+            Damage::Tag(TagDamage::InRecord(bit)) | Damage::Key(bit, _) => Some(bit.undo(&stored)),
             Damage::Tag(TagDamage::InEntry { right, .. }) => Some(right.to_bytes().into()),
             Damage::Tag(TagDamage::Unknown) => None,
         };

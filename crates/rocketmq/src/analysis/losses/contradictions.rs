@@ -1,8 +1,10 @@
-//! Finds damage that no checksum covers: intact records whose header or tag contradicts their queue
-//! entry, or their neighbours in the queue.
+//! Finds damage that no checksum covers: intact records that contradict their queue entry, their
+//! neighbours in the queue, or the key index.
 
 use super::corrupt_ranges::CorruptRanges;
+use super::flipped_bit::FlippedBit;
 use super::generations::Generations;
+use super::key_damage::IndexedKeys;
 use super::open_input_queues;
 use super::queues::QueueBeforeAndAfterRecovery;
 use super::tag_damage::TagDamage;
@@ -10,12 +12,13 @@ use crate::format::layout::QueueKey;
 use crate::format::message;
 use crate::ids;
 use crate::open::parts::lacks_queue;
+use crate::options::Settings;
 use crate::records::{self, Record, RecordDetail, ScanItem};
 use std::collections::BTreeSet;
 use storescope_bytes::store::{ReadError, Store};
 use storescope_model::{Fact, Finding, Location, Scope, Severity, facts};
 
-/// An intact record that disagrees with its queue.
+/// An intact record that disagrees with its queue or with the index.
 pub(crate) struct Contradiction {
     pub place: Location,
     /// The commit log offset.
@@ -36,16 +39,19 @@ pub(crate) enum Damage {
         flipped_field: Option<&'static str>,
     },
     Tag(TagDamage),
+    /// A bit is flipped in the property with this name.
+    Key(FlippedBit, &'static str),
 }
 
 impl Contradiction {
-    /// Returns the name of the damaged field, if a queue entry proves the damage. The queue offsets
+    /// Returns the name of the damaged field, if an entry proves the damage. The queue offsets
     /// of a store's history can look wrong for other reasons.
     pub fn proven_field(&self) -> Option<&'static str> {
         match &self.damage {
             Damage::Header { flipped_field } => *flipped_field,
             Damage::Tag(TagDamage::InEntry { .. }) => Some("tagsCode"),
             Damage::Tag(_) => Some("TAGS"),
+            Damage::Key(_, name) => Some(name),
         }
     }
 
@@ -77,7 +83,7 @@ pub(crate) fn findings(contradictions: &[Contradiction]) -> impl Iterator<Item =
 
 /// Returns the queues that recovery creates only because a record's header is damaged.
 pub(crate) fn phantom_queues(store: &Store) -> Result<BTreeSet<QueueKey>, ReadError> {
-    let proven = find(store)?
+    let proven = with_queues(store)?
         .into_iter()
         .filter(|it| it.proven_field().is_some());
     let named = proven.map(|it| it.named_queue);
@@ -87,7 +93,16 @@ pub(crate) fn phantom_queues(store: &Store) -> Result<BTreeSet<QueueKey>, ReadEr
 }
 
 /// Returns the contradictions in log order.
-pub(crate) fn find(store: &Store) -> Result<Vec<Contradiction>, ReadError> {
+pub(crate) fn find(store: &Store, settings: &Settings) -> Result<Vec<Contradiction>, ReadError> {
+    compare(store, IndexedKeys::open(store, settings.max_hash_slot_num)?)
+}
+
+/// Like [`find`], without the key index.
+pub(crate) fn with_queues(store: &Store) -> Result<Vec<Contradiction>, ReadError> {
+    compare(store, IndexedKeys::default())
+}
+
+fn compare(store: &Store, mut index: IndexedKeys<'_>) -> Result<Vec<Contradiction>, ReadError> {
     let recovered_file_count = 0;
     let mut queues = open_input_queues(store, recovered_file_count)?;
     let log_start = records::log_start(store);
@@ -100,7 +115,7 @@ pub(crate) fn find(store: &Store) -> Result<Vec<Contradiction>, ReadError> {
             ScanItem::Record(_) => return Ok(()),
             ScanItem::Run { run, skip } => {
                 *skip = !queues.may_have_other_tags(run.totals)?
-                    && queues.try_add_run(run.totals, &corrupt);
+                    && index.try_pass(run.totals, || queues.try_add_run(run.totals, &corrupt))?;
                 return Ok(());
             }
             ScanItem::Corrupt(range) => {
@@ -123,9 +138,11 @@ pub(crate) fn find(store: &Store) -> Result<Vec<Contradiction>, ReadError> {
                         && corrupt.bytes_between(last.end_log_offset, record.offset) == 0
                 });
         let is_duplicate = !queue.add_message(queue_offset, &record);
-        if !is_duplicate
-            && let Some(damage) = damage_of(&record, queue, queue_offset, follows_previous)?
-        {
+        let damage = match damage_of(&record, queue, queue_offset, follows_previous)? {
+            None => (index.damage_of(&record)?).map(|(bit, name)| Damage::Key(bit, name)),
+            in_queue => in_queue,
+        };
+        if let Some(damage) = damage.filter(|_| !is_duplicate) {
             suspects.push(Contradiction {
                 place: record.place,
                 offset: record.offset,

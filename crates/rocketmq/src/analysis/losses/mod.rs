@@ -18,15 +18,19 @@
 //! | `kinds` | decides whether a lost record is a user message |
 //! | `truncated_copies` | finds the destroyed copy of a timed message, after the log's end |
 //! | `truncated_ranges` | counts truncated messages without a row for each |
+//! | `flipped_bit` | finds the bit that explains a wrong hash of a property |
+//! | `key_damage` | finds a flipped bit in a key, from the key index |
 //! | `tag_damage` | decides whether a tag or its queue entry is damaged |
-//! | `contradictions` | finds intact records whose header or tag contradicts their queue |
+//! | `contradictions` | finds intact records that contradict their queue or the index |
 
 pub(crate) mod contradictions;
 mod corrupt_ranges;
 pub(crate) mod entry_index;
 pub(crate) mod file_names;
+pub(crate) mod flipped_bit;
 pub(crate) mod generations;
 pub(crate) mod identity;
+mod key_damage;
 mod kinds;
 pub(crate) mod log_search;
 mod queues;

@@ -4,24 +4,24 @@
 //! subscribes to the original tag therefore misses the message in either case.
 
 use super::entry_index::QueueEntryLookup;
+use super::flipped_bit::FlippedBit;
 use crate::format::consume_queue::Unit;
 use crate::format::{queue_ext, topics};
 use crate::records::Record;
 use crate::startup::record::dispatch_request::DispatchProperties;
-use storescope_bytes::decode::num::u64_of;
 use storescope_bytes::store::ReadError;
 use storescope_model::Location;
 
 /// This many entries on either side show which tags a queue has.
 const NEIGHBOURS: i64 = 100;
-/// Longer properties are not searched for a flipped bit, which takes quadratic time.
-const MAX_SEARCHED_BYTES: usize = 2000;
 
 pub(crate) enum TagDamage {
-    /// `bit` is flipped in the byte at `position` of the record.
-    InRecord { position: u64, bit: u8 },
+    InRecord(FlippedBit),
     /// The entry at `place` should be `right`.
-    InEntry { place: Location, right: Unit },
+    InEntry {
+        place: Location,
+        right: Unit,
+    },
     /// The files do not show the original tag.
     Unknown,
 }
@@ -51,7 +51,10 @@ impl TagDamage {
         {
             return Ok(None);
         }
-        let in_record = flipped_bit(record, code);
+        // A flip can remove a tag, but hardly creates one.
+        let has_code = |it: &DispatchProperties<'_>| (it.tags_code() == code).then_some(());
+        let flipped = (code != 0).then(|| FlippedBit::find(record, has_code));
+        let in_record = flipped.flatten().map(|(bit, ())| Self::InRecord(bit));
         let is_entry_suspect = (hash ^ code).count_ones() == 1 || is_torn(code, hash);
         let is_in_entry = if in_record.is_some() == is_entry_suspect {
             let (mut is_hash_used, mut is_code_used) = (false, false);
@@ -84,27 +87,4 @@ impl TagDamage {
 fn is_torn(code: i64, hash: i64) -> bool {
     let kept = code.trailing_zeros() & !7;
     code == 0 || kept > 0 && code.checked_shr(kept) == hash.checked_shr(kept)
-}
-
-/// Finds the only bit of the record's properties whose flip gives it a tag with the hash `code`.
-fn flipped_bit(record: &Record<'_>, code: i64) -> Option<TagDamage> {
-    // A flip can remove a tag, but hardly creates one.
-    if code == 0 || record.properties.len() > MAX_SEARCHED_BYTES {
-        return None;
-    }
-    let mut properties = record.properties.to_vec();
-    let mut found = Vec::new();
-    for (index, bit) in (0..properties.len()).flat_map(|at| (0..8).map(move |bit| (at, 1u8 << bit)))
-    {
-        *properties.get_mut(index)? ^= bit;
-        if DispatchProperties::parse(&properties).tags_code() == code {
-            found.push((index, bit));
-        }
-        *properties.get_mut(index)? ^= bit;
-    }
-    let [(index, bit)] = found.try_into().ok()?;
-    // The properties are the last part of a record.
-    let from_end = u64_of(properties.len().saturating_sub(index));
-    let position = record.place.length.saturating_sub(from_end);
-    Some(TagDamage::InRecord { position, bit })
 }
