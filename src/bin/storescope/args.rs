@@ -17,7 +17,7 @@ use storescope_model::broker::RecoveryOptions;
 /// How much of a large log is read.
 #[derive(Clone, Copy, Default, clap::Args)]
 pub struct DepthOptions {
-    /// For the advice on a log over 2 GiB, read only the files that startup affects
+    /// For the advice, read only the log files that startup affects
     #[arg(long)]
     pub quick: bool,
     /// For a log over 2 GiB, add the check and checksums to a report

@@ -92,7 +92,11 @@ impl ClusterNode {
     pub fn answer(&mut self, request: Request, progress: OnProgress<'_>) -> Result<Reply> {
         match &request {
             Request::Summary(detail) => {
-                return Ok(Reply::Summary(Box::new(self.summary(*detail, progress)?)));
+                let started = self.original.known_startup();
+                return Ok(Reply::Summary(Box::new(NodeSummary {
+                    has_large_log: started.is_some_and(|it| it.outcome.has_large_log()),
+                    ..self.summary(*detail, progress)?
+                })));
             }
             Request::ReadAll => self.read_all(progress)?,
             Request::Propose(logs) => return self.propose(logs, progress).map(Reply::Proposal),

@@ -22,12 +22,14 @@ impl Analysis {
         has_unread_files.then_some(quick)
     }
 
-    /// Returns true if the log has files that neither the startup nor a quick analysis reads.
+    /// Returns true if the log has files that neither the startup nor a quick analysis reads, and
+    /// is so large that a provisional answer is worth showing.
     pub(crate) fn can_skip_files(&self, progress: &mut dyn FnMut(Progress)) -> bool {
         let (store, quick) = (self.baseline(), self.scope.quick());
         self.opened.has_all_bytes()
             && self.startup(progress).is_ok_and(|started| {
-                started.outcome.ledger.unread.bytes > 0
+                started.outcome.has_large_log()
+                    && started.outcome.ledger.unread.bytes > 0
                     && (quick.skipped_files(store, started, &self.options))
                         .is_ok_and(|files| !files.is_empty())
             })

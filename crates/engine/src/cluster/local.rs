@@ -113,7 +113,7 @@ impl LocalLogs {
             return Err(Explanation::new(id, facts! { path = Fact::path(name) }));
         }
         let skipped = match input::model_for(store, options).impact_analyzer() {
-            Some(analyzer) if outcome.has_large_log() && !reads_all => {
+            Some(analyzer) if !reads_all => {
                 analyzer.unaffected_files(store, started).map_err(unread)?
             }
             _ => BTreeSet::new(),

@@ -6,14 +6,14 @@ use super::peer::{Detail, Peer, Reply, Request, Result, ask_each};
 use std::collections::BTreeSet;
 use storescope_model::contents::replicas::ReplicaComparison;
 
-/// Compares nodes that were opened with a quick scope. Returns `None` if [`read_all`] would read
-/// nothing more, so that small stores are compared only once.
+/// Compares nodes that were opened with a quick scope. Returns `None` if [`read_all`] would not
+/// take long, so that small stores are compared only once.
 pub fn compare_quickly(
     peers: &mut [&mut dyn Peer],
     gone: &BTreeSet<String>,
 ) -> Result<Option<ReplicaComparison>> {
     let replies = ask_stores(peers, || Request::Summary(Detail::Entries))?;
-    let is_partial = |reply: &Reply| matches!(reply, Reply::Summary(node) if node.is_partial());
+    let is_partial = |reply: &Reply| matches!(reply, Reply::Summary(node) if node.is_partial() && node.has_large_log);
     if !replies.iter().any(|(_, reply)| is_partial(reply)) {
         return Ok(None);
     }

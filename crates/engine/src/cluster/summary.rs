@@ -57,6 +57,9 @@ pub struct NodeSummary {
     pub(crate) has_empty_directory: bool,
     #[serde(default)]
     pub(crate) waits_for_slave: bool,
+    /// True if reading all of the node's logs takes long.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) has_large_log: bool,
     pub(crate) membership: Membership,
     pub(crate) logs: BTreeMap<String, LogSummary>,
     pub(crate) report: Option<NodeReport>,

@@ -31,7 +31,7 @@ pub struct AssessmentScope {
     /// Like `all_losses`. For a large store, also include the check and the files' checksums in
     /// reports and capsules.
     pub whole_log: bool,
-    /// Search all of a large log for losses, and not only the files that startup affects.
+    /// Search all of the log for losses, and not only the files that startup affects.
     pub all_losses: bool,
     /// Also look for repair plans that only shorten the startup. Such plans never change the
     /// recommended action.
@@ -61,7 +61,7 @@ impl AssessmentScope {
         }
     }
 
-    /// Returns this scope without the files of a large log that startup does not affect.
+    /// Returns this scope without the log files that startup does not affect.
     #[must_use]
     pub fn quick(self) -> Self {
         Self {
@@ -79,9 +79,7 @@ impl AssessmentScope {
         options: &RecoveryOptions,
     ) -> Result<BTreeSet<StorePath>, ReadError> {
         match input::model_for(store, options).impact_analyzer() {
-            Some(advisor) if self.is_quick() && started.outcome.has_large_log() => {
-                advisor.unaffected_files(store, started)
-            }
+            Some(advisor) if self.is_quick() => advisor.unaffected_files(store, started),
             _ => Ok(BTreeSet::new()),
         }
     }

@@ -61,6 +61,13 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
             return Ok(unaffected);
         };
         let recovered_store = stage.after.to_store();
+        let fates = recovery.outcome.partitions.iter();
+        let lacking_tails: BTreeSet<&str> = fates
+            .filter(|fate| {
+                fate.log_end.after < fate.high_watermark.before.max(fate.recovery_point.before)
+            })
+            .map(|fate| fate.name.as_str())
+            .collect();
         // Only user topics can be unaffected. Internal topics hold the committed offsets and
         // transaction outcomes of the other topics, so they are always assessed.
         let user_logs = loaded
@@ -69,7 +76,8 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
             .filter(|log| !log.is_stray && !topics::is_internal(&log.name.topic));
         for log in user_logs {
             let segments = input_segments(original, loaded.policy.read_mode, &log.dir)?;
-            let count = count_unaffected_segments(log, &segments, &recovered_store);
+            let lacks_tail = lacking_tails.contains(log.dir.as_str());
+            let count = count_unaffected_segments(log, &segments, &recovered_store, lacks_tail);
             for segment in segments.iter().take(count) {
                 let path_with = |extension| {
                     layout::segment_file_path(&log.dir, segment.base, extension, layout::NO_SUFFIX)
@@ -146,11 +154,13 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
     }
 }
 
-/// Returns how many of a partition's leading `segments` need not be searched for losses.
+/// Returns how many of a partition's leading `segments` need not be searched for losses. If it
+/// `lacks_tail`, its checkpoints show records after the last segment.
 fn count_unaffected_segments(
     log: &ServedPartition,
     segments: &[InputSegment],
     recovered_store: &Store,
+    lacks_tail: bool,
 ) -> usize {
     let is_changed = |segment: &InputSegment| {
         recovered_store
@@ -161,6 +171,8 @@ fn count_unaffected_segments(
     // are open where the changes begin.
     match segments.iter().position(is_changed) {
         Some(first_changed) => first_changed.saturating_sub(1),
+        // The last segment can be empty.
+        None if lacks_tail => segments.len().saturating_sub(2),
         None if log.open_transactions.is_empty() => segments.len(),
         None => segments.len().saturating_sub(1),
     }

@@ -50,7 +50,7 @@ pub struct OffsetsArgs {
     /// Print JSON
     #[arg(long)]
     json: bool,
-    /// For the advice on a log over 2 GiB, read only the files that startup affects
+    /// For the advice, read only the log files that startup affects
     #[arg(long)]
     quick: bool,
     #[command(flatten)]
