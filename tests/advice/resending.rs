@@ -132,7 +132,11 @@ fn an_export_is_sent_after_the_startup() {
 #[test]
 fn no_message_is_exported_twice() {
     let store = operation("rocketmq-exported-twice", "").with("--replicas 1");
-    assert_eq!(commands(&json(&store, "recover")).len(), 1);
+    let answer = json(&store, "recover");
+    let own = commands(&answer)
+        .into_iter()
+        .filter(|line| line.starts_with("storescope "));
+    assert_eq!(own.count(), 1);
     // The folder leaves out what an export beside it has.
     let earlier = store.folder.path().join("lost.jsonl");
     store.run(&format!(

@@ -31,6 +31,26 @@ fn the_repair_leaves_no_stale_entry_and_exports_what_stays_truncated() {
     assert!(report.contains("One group was retrying 17 of them"));
 }
 
+#[test]
+fn a_group_that_has_passed_reused_offsets_goes_back_to_the_first() {
+    let commands = |name| {
+        let answer = json(&operation(name, "").with("--replicas 1"), "recover");
+        assert!(answer.to_string().contains("positions-passed"));
+        answer["advice"].to_string()
+    };
+    let on_server = commands("rocketmq-exported-twice");
+    assert!(
+        on_server.contains("-g g_push -t Delay -q 0 -s now -o 62"),
+        "{on_server}"
+    );
+    // The first message after the restart was stored at 13:05:46.457.
+    let by_time = commands("rocketmq-restarted-hidden");
+    assert!(
+        by_time.contains("-g g_push -t Delay -s 1799413546456 -f false"),
+        "{by_time}"
+    );
+}
+
 /// The producer's record shows 13 acknowledged messages in that period that the store lacks.
 #[test]
 fn a_truncation_in_the_log_beside_the_store_gets_its_period() {

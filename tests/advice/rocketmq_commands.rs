@@ -61,7 +61,7 @@ fn a_group_that_the_broker_lacks_is_created_before_its_offsets_are_set() {
     let resets = mqadmin_commands(&store);
     assert_eq!(resets.len(), 2, "{resets:?}");
     fs::remove_dir_all(store.store.join("config/subscriptionGroups")).unwrap();
-    let create = "mqadmin updateSubGroup -n NAMESRV -b HOST:PORT -g billing";
+    let create = "mqadmin updateSubGroup -n NAMESRV -b HOST:PORT -g billing -d true";
     assert_eq!(mqadmin_commands(&store), [create, &resets[0], &resets[1]]);
     assert_says(
         &store,

@@ -201,7 +201,7 @@ pub fn fill(template: &str, facts: &Facts, language: Language) -> Sentence {
 
 /// Replaces each `[[part||fallback]]` with its part, or with its fallback if the part would show a
 /// missing value. Brackets without a slot are text, as in a lesson about TOML.
-fn resolve_optional_parts(template: &str, facts: &Facts) -> String {
+pub fn resolve_optional_parts(template: &str, facts: &Facts) -> String {
     let is_missing = |token: &TemplateToken<'_>| match token {
         TemplateToken::Slot { name, format } => facts
             .get(*name)

@@ -124,6 +124,8 @@ pub enum FindingRole {
     /// Data or committed offsets expire, only because time has passed.
     Expires,
     EarlierTruncation,
+    /// It belongs to the problem of an earlier truncation, and not to that of the next startup.
+    FollowsEarlierTruncation,
     /// The running broker aborts a committed transaction, whose records no export then has.
     UndoneCommit,
     /// Loose files were put where the broker would look for them.

@@ -119,6 +119,8 @@ fn find_cause(
         fault(&|it| it.cause.kind.truncates()).or_else(|| fault(&|_| true))
     } else if finding.is(FindingRole::TruncatedMetadata) {
         fault(&|it| it.cause.kind.truncates())
+    } else if finding.is(FindingRole::FollowsEarlierTruncation) {
+        find(&|it| it.findings.iter().any(is_of_past))
     } else if finding.is(FindingRole::FollowsLoss) {
         fault(&|it| it.cause.kind.truncates())
             .or_else(|| fault(&is_tail))

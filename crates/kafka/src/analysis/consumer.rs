@@ -31,6 +31,7 @@ use storescope_model::Progress;
 use storescope_model::result::claim::{Checked, ClaimSubject};
 use storescope_model::result::effects::ReplicationRole;
 use storescope_model::versions::release::ActiveRules;
+use storescope_model::{Facts, facts};
 
 /// The default of `max.partition.fetch.bytes`.
 const MAX_FETCH_BYTES: u64 = 1 << 20;
@@ -103,6 +104,8 @@ pub(crate) struct OpenTransaction {
     pub first_offset: i64,
     pub producer: i64,
     pub epoch: i16,
+    /// It is negative until a marker has ended one of the producer's transactions here.
+    coordinator_epoch: i32,
     /// The timestamp of the producer's newest batch.
     pub last_timestamp: i64,
     /// The time at which the broker ended the producer's previous transaction in this partition.
@@ -110,6 +113,14 @@ pub(crate) struct OpenTransaction {
 }
 
 impl OpenTransaction {
+    /// Returns what `kafka-transactions.sh abort` must be told, if it cannot ask the broker.
+    pub fn facts_for_abort(&self, loaded: &LoadedBroker) -> Facts {
+        if loaded.describes_producers {
+            return Facts::new();
+        }
+        facts! { producerEpoch = i32::from(self.epoch), coordinatorEpoch = self.coordinator_epoch.max(0) }
+    }
+
     fn list_for_partition(log: &PartitionLog) -> Vec<Self> {
         let producers = log.producers.by_id().into_iter();
         let open = producers.filter_map(|(producer, entry)| {
@@ -117,6 +128,7 @@ impl OpenTransaction {
                 first_offset: entry.txn_first_offset?.max(log.log_start),
                 producer,
                 epoch: entry.epoch,
+                coordinator_epoch: entry.coordinator_epoch,
                 last_timestamp: entry.last_timestamp,
                 previous_marker_ms: entry.last_marker_ms,
             })
@@ -189,6 +201,8 @@ pub(crate) struct LoadedBroker {
     /// True if a marker ends a transaction only if its epoch is newer than the producer's
     /// (KIP-1228). Before Kafka 4.2, the same epoch is enough.
     pub needs_newer_marker_epoch: bool,
+    /// True if `kafka-transactions.sh` can ask for the open transactions (since 3.0).
+    pub describes_producers: bool,
     /// True if no other node has metadata of remote storage.
     pub has_all_remote_metadata: bool,
     /// True if no other node has committed offsets.
@@ -257,6 +271,7 @@ impl LoadedBroker {
                 .collect(),
             is_only_transaction_coordinator: has_only_copy(TRANSACTIONS_TOPIC),
             needs_newer_marker_epoch: false,
+            describes_producers: true,
             has_all_remote_metadata: has_only_copy(REMOTE_METADATA_TOPIC),
             has_all_commits: has_only_copy(GROUPS_TOPIC),
             has_all_share_state: has_only_copy(SHARE_STATE_TOPIC),

@@ -7,12 +7,11 @@ use crate::format::transaction_record::{
     TransactionRecord, TransactionStatus, decode_transaction_record, decode_transactional_id,
 };
 use crate::survey::intact_batches::for_each_intact_record;
-use crate::survey::memo::ResultsByFiles;
 use crate::topics;
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
-use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_bytes::store::{ReadError, ResultsByFiles, Store, StorePath};
 
 /// The tolerance for a record timestamp that precedes the start of its transaction. A producer sets
 /// the timestamp before it registers the partition with the coordinator, and its clock may differ

@@ -205,6 +205,7 @@ impl LoadAnalysis {
                 && metadata::truncated_offsets(&partitions).is_none()
                 && stray::makes_all_partitions_stray(&loaded);
         loaded.needs_newer_marker_epoch = release.is_since("4.2");
+        loaded.describes_producers = release.is_since("3.0");
         strays.retain(|dir, _| !loaded.history.retired.contains(dir));
         let mut analysis = Self {
             end,

@@ -286,6 +286,7 @@ pub(super) fn report_hanging_transactions<'l>(
             producer = Fact::word(transaction.producer.to_string()),
             since = since,
         };
+        facts.extend(transaction.facts_for_abort(loaded));
         // A transaction in `__consumer_offsets` blocks offset commits and not messages.
         let id = if name.topic == layout::GROUPS_TOPIC {
             ids::K_TRANSACTION_HOLDS_GROUPS

@@ -12,10 +12,9 @@ use crate::release::GroupCoordinatorBehavior;
 use crate::startup::batches::{BatchReader, LocatedBatchHeader, exception_for_record_error};
 use crate::startup::{BrokerException, StartupContext};
 use crate::survey::intact_batches::for_each_intact_batch;
-use crate::survey::memo::ResultsByFiles;
 use std::collections::BTreeSet;
 use std::rc::Rc;
-use storescope_bytes::store::{ReadError, Store, StorePath};
+use storescope_bytes::store::{ReadError, ResultsByFiles, Store, StorePath};
 use storescope_model::Location;
 
 /// The default of `offsets.load.buffer.size`.

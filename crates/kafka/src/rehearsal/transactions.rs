@@ -53,7 +53,9 @@ pub(super) fn transaction_findings(
                 }
             };
             if hangs {
-                findings.push(transaction_finding(ids::K_MARKER_LOST, open, log));
+                let mut finding = transaction_finding(ids::K_MARKER_LOST, open, log);
+                finding.facts.extend(open.facts_for_abort(loaded));
+                findings.push(finding);
             } else if is_commit_undone(recovered, loaded, &coordinator_after, log, open)? {
                 findings.push(undone_commit_finding(open, log));
             }

@@ -334,6 +334,7 @@ findings! {
         pub POSITIONS_BEYOND_UNREAD = "positions-beyond-unread" as FollowsLoss & SetsOffsets in CommittedOffsets,
         pub POSITIONS_BEYOND_AGAIN = "positions-beyond-again" as FollowsLoss & SetsOffsets in CommittedOffsets,
         pub POSITIONS_BEYOND = "positions-beyond" as FollowsLoss & SetsOffsets in CommittedOffsets,
+        pub POSITIONS_PASSED = "positions-passed" as FollowsLoss & FollowsEarlierTruncation & SetsOffsets,
         pub K_POSITION_BEHIND_LOG = "k-position-behind-log" as FollowsLoss & SetsOffsets in CommittedOffsets,
         pub K_POSITION_CUT_BACK = "k-position-cut-back" as FollowsLoss & SetsOffsets in CommittedOffsets,
         pub K_SHARE_PAST_END = "k-share-past-end" as FollowsLoss & SetsOffsets in CommittedOffsets,

@@ -226,7 +226,7 @@ impl<K: ReleaseRuleSet> Release<K> {
 }
 
 /// Returns true if the version `release` comes after `other`.
-pub(crate) fn is_later_version(release: &str, other: &str) -> bool {
+pub fn is_later_version(release: &str, other: &str) -> bool {
     const MOST_PARTS: usize = 4;
     parse_version(release, MOST_PARTS) > parse_version(other, MOST_PARTS)
 }

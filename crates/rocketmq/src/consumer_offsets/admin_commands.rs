@@ -21,6 +21,21 @@ pub(super) fn resets_offsets_on_server(release: &Release, settings: &EffectiveSe
     }
 }
 
+/// Returns the values that `updateSubGroup` must repeat for a lost `group`, because it otherwise
+/// turns ordering off. Since 5.0, the broker tracks the deliveries to each ordered group.
+pub(super) fn group_options(config_files: &[LoadedConfig], group: &str) -> Facts {
+    let file = config_files
+        .iter()
+        .find(|file| file.name == layout::ORDER_INFO);
+    let table = file.and_then(|file| file.said.get("table")?.as_object());
+    let is_own = |key: &String| key.split_once('@').is_some_and(|(_, name)| name == group);
+    if table.is_some_and(|table| table.keys().any(is_own)) {
+        facts! { ordered = Fact::word("true") }
+    } else {
+        Facts::new()
+    }
+}
+
 /// The options that `updateTopic` must repeat. It sends a whole configuration, with defaults for
 /// the options that are not given (`UpdateTopicSubCommand#execute`). The broker keeps only the
 /// topic's attributes.

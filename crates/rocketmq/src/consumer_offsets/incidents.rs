@@ -4,7 +4,7 @@
 //! Harm that startup causes is found by [`crate::analysis::hazards`], and damage by
 //! [`crate::check`].
 
-use super::admin_commands::TopicOptions;
+use super::admin_commands::{TopicOptions, group_options};
 use super::resume::{is_below_minimum, is_reset_to_zero, message_span};
 use super::routes::{Routes, is_built_in_topic, missing_group_findings};
 use super::tables::{self, CommittedOffsets, ConfigTables};
@@ -610,7 +610,9 @@ fn report_offsets_above_maximum(
     };
     // `ConsumerManageProcessor#updateConsumerOffset` refuses a group that the broker lacks.
     let missing_group = if config.resets_on_server && config.tables.lacks_group(&worst.group) {
-        facts! { missingGroup = Fact::group(worst.group.as_str()) }
+        let mut facts = group_options(&config.files, &worst.group);
+        facts.extend(facts! { missingGroup = Fact::group(worst.group.as_str()) });
+        facts
     } else {
         facts! {}
     };

@@ -16,6 +16,7 @@
 //! | `routes` | reports topics and groups that the broker has forgotten |
 //! | `incidents` | diagnoses offsets that do not fit their queues |
 //! | `past_end` | determines where a group must resume if its offset is past a queue's end |
+//! | `passed` | finds the groups that may have skipped messages after an earlier truncation |
 //! | `admin_commands` | determines the form and the options of the printed `mqadmin` commands |
 
 mod admin_commands;
@@ -25,6 +26,7 @@ mod delayed;
 mod deleted_times;
 mod duplicates;
 mod incidents;
+mod passed;
 mod past_end;
 mod reasons;
 mod resume;
@@ -48,6 +50,7 @@ use super::startup::metadata::config::{self, LoadedConfig};
 use crate::ids;
 pub(crate) use duplicates::count_redelivered;
 pub use duplicates::delivered_twice;
+pub(crate) use passed::find_passed_messages;
 pub(crate) use past_end::{find_unread_messages, unread_messages_note};
 use retention::UnreadMessageRetention;
 pub(crate) use retention::count_unread;

@@ -2,11 +2,13 @@
 //! again. Clients find no route to such a topic, although its queues are intact.
 
 use super::BrokerConfig;
+use super::admin_commands::group_options;
 use super::tables::ConfigTables;
 use crate::contents::running::RunningBroker;
 use crate::format::{layout, message};
 use crate::ids;
 use crate::records::Record;
+use crate::release::Release;
 use std::collections::{BTreeMap, BTreeSet};
 use storescope_bytes::decode::num::pos_of;
 use storescope_bytes::store::{ReadError, Store, StorePath};
@@ -95,7 +97,8 @@ pub(super) fn missing_group_findings(config: &BrokerConfig<'_>) -> Vec<Finding> 
     let groups: BTreeSet<_> = groups.filter(|it| config.tables.lacks_group(it)).collect();
     let path = layout::config_dir().join(layout::GROUPS);
     let report = |(index, group): (usize, &String)| {
-        let facts = facts! { group = Fact::group(group.as_str()), path = &path };
+        let mut facts = facts! { group = Fact::group(group.as_str()), path = &path };
+        facts.extend(group_options(&config.files, group));
         let finding = Finding::new(ids::GROUP_GONE, Severity::Warning, None, facts)
             .about(Scope::file(&path))
             .about(Scope::group(group));
@@ -191,7 +194,9 @@ impl Routes<'_> {
             let offsets = queue.min_offset..queue.max_offset;
             for offset in offsets.clone().take(1).chain(offsets.last()) {
                 if let Some(entry) = self.running.unit(topic, queue.queue_id, offset)? {
-                    types.extend(self.running.with_record(entry, type_attribute)?);
+                    types.extend(self.running.with_record(entry, |record| {
+                        type_attribute(record, self.config.release)
+                    })?);
                 }
             }
         }
@@ -202,14 +207,19 @@ impl Routes<'_> {
     }
 }
 
-/// Returns the attribute of a topic that holds messages like `record`, unless it is a plain one.
-fn type_attribute(record: &Record<'_>) -> Option<&'static str> {
+/// Returns the attribute of a topic that holds messages like `record`, unless it is a plain one
+/// (`TopicMessageType#parseFromMessageProperty`).
+fn type_attribute(record: &Record<'_>, release: &Release) -> Option<&'static str> {
     let has = |name| message::property_value(record.properties, name).is_some();
     if message::transaction(record.stored.sys_flag) == message::Transaction::Commit {
         Some("+message.type=TRANSACTION")
     } else if has("REAL_TOPIC") || has("TIMER_DEQUEUE_MS") {
         Some("+message.type=DELAY")
+    } else if has("__SHARDINGKEY") {
+        Some("+message.type=FIFO")
+    } else if has("_SYS_MSG_PRIORITY_") && release.is_since("5.4.0") {
+        Some("+message.type=PRIORITY")
     } else {
-        has("__SHARDINGKEY").then_some("+message.type=FIFO")
+        (has("__LITE_TOPIC") && release.is_since("5.5.0")).then_some("+message.type=LITE")
     }
 }

@@ -7,8 +7,17 @@ use std::collections::BTreeMap;
 use storescope_advice::replicas::ClusterCause;
 use storescope_language::keys;
 use storescope_model::facts;
+use storescope_model::versions::release::is_later_version;
 
 impl ClusterWords<'_> {
+    /// Returns false if a node is known to run an earlier version.
+    fn runs_at_least(&self, version: &str) -> bool {
+        let nodes = self.diagnosis.comparison.nodes.iter();
+        let mut releases =
+            nodes.filter_map(|node| node.report.release.as_ref()?.rsplit(' ').next());
+        !releases.any(|release| is_later_version(version, release))
+    }
+
     /// An unclean election loses nothing only if every copy that can win it is complete.
     pub(super) fn election_step(&self) -> Option<DescribedStep> {
         let gone = &self.diagnosis.comparison.gone;
@@ -18,9 +27,17 @@ impl ClusterWords<'_> {
             keys::CLUSTER_STEP_ELECT_STALE
         };
         (!gone.waiting.is_empty() && self.diagnosis.has_equal_logs()).then(|| {
-            let text = self.sentence(key, facts! { ids = self.gone_ids() });
+            let mut text = self.sentence(key, facts! { ids = self.gone_ids() });
+            let has_tool = self.runs_at_least("2.4");
+            if !has_tool {
+                text = text.then(self.sentence(keys::CLUSTER_STEP_ELECT_WITHOUT_TOOL, facts! {}));
+            }
             let problems = self.indexes_where(|problem| problem.cause == ClusterCause::NoLeader);
-            step(text, problems, [unclean_election(&gone.waiting)])
+            step(
+                text,
+                problems,
+                has_tool.then(|| unclean_election(&gone.waiting)),
+            )
         })
     }
 
@@ -35,7 +52,8 @@ impl ClusterWords<'_> {
         }
         (!unwritable.is_empty()).then(|| {
             let facts = facts! { ids = self.gone_ids() };
-            let topics = by_topic.into_iter();
+            // Earlier versions of the tool change a topic only through ZooKeeper.
+            let topics = by_topic.into_iter().filter(|_| self.runs_at_least("2.5"));
             step(
                 self.sentence(keys::CLUSTER_STEP_ACCEPT_WRITES, facts),
                 self.indexes_where(|problem| problem.cause == ClusterCause::TooFewReplicas),

@@ -85,6 +85,7 @@ fn command_for(finding: &Finding) -> Option<Words> {
 /// argument can hold a NUL, and without it the command would name something else.
 fn fill_command(kind: FindingText, finding: &Finding) -> Option<Words> {
     let template = Language::English.find(&kind.key(&finding.id))?;
+    let template = sentence::resolve_optional_parts(template, &finding.facts);
     let fill = |word: &str| {
         if word == PARTS {
             return Some(word.to_owned());
@@ -122,5 +123,19 @@ mod tests {
         assert!(older.ends_with("-g g -t t -s now -f false"), "{older}");
         assert_eq!(command(facts! {}), None);
         assert_eq!(command(facts! { resetTo = 7, group = "g\0" }), None);
+    }
+
+    #[test]
+    fn a_broker_that_cannot_describe_its_producers_is_told_which_to_abort() {
+        let command = |own: Facts| {
+            let mut facts = facts! { topic = "t", partition = 0, offset = 7, producer = 9 };
+            facts.extend(own);
+            let finding = Finding::new("k-marker-lost", Severity::Warning, None, facts);
+            command_for(&finding).unwrap().join(" ")
+        };
+        assert!(command(facts! {}).ends_with("--partition 0 --start-offset 7"));
+        let older = command(facts! { producerEpoch = 2, coordinatorEpoch = 3 });
+        let expected = "--partition 0 --producer-id 9 --producer-epoch 2 --coordinator-epoch 3";
+        assert!(older.ends_with(expected), "{older}");
     }
 }
