@@ -223,8 +223,7 @@ impl<'b> BrokerList<'b> {
             .cloned()
             .unwrap_or_else(|| StorePath::new(""));
         let salvager = self.detect_broker(&input, &top).salvager();
-        let other_logs =
-            salvager.map(|it| other_logs::OtherLogs::read(it, &input, host.as_deref()));
+        let other_logs = salvager.map(|it| other_logs::OtherLogs::of(it, &input));
         let lesson = extract_lesson_file(&mut input);
 
         let options = options.with_config(conf.as_ref());
@@ -239,7 +238,9 @@ impl<'b> BrokerList<'b> {
             self.add_server_log_findings(&mut opened, host.as_deref(), server_log, &options);
         if let Some((logs, salvager)) = other_logs.zip(self.of(&opened.store, &options).salvager())
         {
-            let past = logs.findings(salvager, &opened.store, server_log.as_deref());
+            let has_own_logs = (opened.findings.iter()).any(|it| it.id == ids::SERVER_LOG_READ);
+            let host = host.as_deref().filter(|_| has_own_logs);
+            let past = logs.findings(salvager, &opened.store, server_log.as_deref(), host);
             opened.findings.extend(past);
         }
         self.explain_lone_log(&mut opened);

@@ -10,40 +10,49 @@ use storescope_model::broker::salvage::Salvager;
 /// The folder and the name of RocketMQ's log. By default, that folder is beside the store.
 pub(super) const NEARBY_LOG: (&str, &str) = ("logs/rocketmqlogs", "store.log");
 
-/// The ends of those logs.
+/// Where those logs are.
 pub(super) struct OtherLogs {
+    /// The end of the cleaner's log in the input.
     cleaner: Option<String>,
-    nearby: Option<String>,
+    /// The entries of the folder above the store.
+    nearby: Option<Store>,
+}
+
+/// These logs are optional, so one that cannot be decoded gives no finding.
+fn read(files: &Store, name: &str) -> Option<String> {
+    read_server_log(files, name, &mut Vec::new())
 }
 
 impl OtherLogs {
-    /// These logs are optional, so one that cannot be decoded gives no finding.
-    pub fn read(salvager: &dyn Salvager, input: &Store, host: Option<&ListedHost>) -> Self {
-        let read = |files: &Store, name| read_server_log(files, name, &mut Vec::new());
-        let of_host = host.into_iter().flat_map(|host| &host.logs);
-        let mut places = of_host.map(|(_, files)| files).chain([input]);
+    pub fn of(salvager: &dyn Salvager, input: &Store) -> Self {
         let mut above = input.surroundings.folders.iter();
         let parent = above.find(|folder| folder.is_parent && !folder.is_public);
         Self {
-            cleaner: (salvager.cleaner_log_file_name())
-                .and_then(|name| places.find_map(|files| read(files, name))),
-            nearby: parent.and_then(|folder| read(&folder.entries, NEARBY_LOG.1)),
+            cleaner: (salvager.cleaner_log_file_name()).and_then(|name| read(input, name)),
+            nearby: parent.map(|folder| folder.entries.clone()),
         }
     }
 
     /// Reports a failure of the cleaner, and the truncations in the broker's log. A nearby log may
     /// be another broker's, so it counts only without `own_log`, and where the store confirms it.
+    /// The logs of `host` must be this broker's current ones.
     pub fn findings(
-        &self,
+        self,
         salvager: &dyn Salvager,
         store: &Store,
         own_log: Option<&str>,
+        host: Option<&ListedHost>,
     ) -> Vec<Finding> {
-        let log = own_log.or(self.nearby.as_deref()).unwrap_or_default();
+        let nearby = self.nearby.filter(|_| own_log.is_none());
+        let nearby = nearby.and_then(|files| read(&files, NEARBY_LOG.1));
+        let log = own_log.or(nearby.as_deref()).unwrap_or_default();
         let mut findings = salvager.logged_truncations(store, log);
         findings.retain(|finding| own_log.is_some() || finding.facts.contains_key("since"));
-        findings
-            .extend((self.cleaner.as_deref()).and_then(|log| salvager.logged_cleaner_failure(log)));
+        let mut of_host = host.into_iter().flat_map(|host| &host.logs);
+        let cleaner = (salvager.cleaner_log_file_name())
+            .and_then(|name| of_host.find_map(|(_, files)| read(files, name)));
+        let cleaner = cleaner.or(self.cleaner);
+        findings.extend(cleaner.and_then(|log| salvager.logged_cleaner_failure(&log)));
         findings
     }
 }
