@@ -19,7 +19,7 @@ const MAX_CAUSES: usize = 5;
 pub struct Layout {
     pub language: Language,
     pub is_verbose: bool,
-    width: usize,
+    pub width: usize,
 }
 
 impl Layout {

@@ -4,7 +4,9 @@ use crate::answer::Layout;
 use crate::args::CommonArgs;
 use crate::node_address::Address;
 use crate::settings_file::is_settings_file;
-use crate::{undo_path, wrap};
+use crate::table::TableStyle;
+use crate::terminal::terminal_width;
+use crate::undo_path;
 use std::path::Path;
 use std::process::ExitCode;
 use storescope_advice::ClusterDiagnosis;
@@ -14,7 +16,6 @@ use storescope_view::cluster::advice::json_of;
 use storescope_view::cluster::words::{ClusterWords, NODE_PLACEHOLDER};
 use storescope_view::compare::replicas;
 use storescope_view::summary::{DescribedStep, Invocation};
-use textwrap::core::display_width;
 
 pub struct ClusterScreen<'s> {
     args: &'s CommonArgs,
@@ -150,26 +151,15 @@ impl<'s> ClusterScreen<'s> {
         if self.args.verbose && !rows.is_empty() {
             rows.insert(0, headings.into_iter().map(str::to_owned).collect());
             lines.push(String::new());
-            lines.extend(align_columns(&rows));
+            // In a file or a pipe, each copy stays on one line for `grep`.
+            let terminal = terminal_width().filter(|_| self.args.output.is_none());
+            let style = TableStyle {
+                first_count: usize::MAX,
+                gap: 2,
+                width: terminal.unwrap_or(u16::MAX.into()),
+            };
+            lines.extend(style.lines(&rows));
         }
         lines
     }
-}
-
-/// Returns one line for each row, with left-aligned columns. There must be at least one row.
-fn align_columns(rows: &[Vec<String>]) -> Vec<String> {
-    const COLUMN_GAP: usize = 2;
-    let column_width = |column: usize| {
-        let cell_widths = rows.iter().map(|row| display_width(&row[column]));
-        cell_widths.max().unwrap_or(0) + COLUMN_GAP
-    };
-    let widths: Vec<usize> = (0..rows[0].len()).map(column_width).collect();
-    let format_row = |row: &Vec<String>| {
-        let cells = row.iter().zip(&widths);
-        let line: String = cells
-            .map(|(cell, width)| wrap::pad_to_width(cell, *width))
-            .collect();
-        line.trim_end().to_owned()
-    };
-    rows.iter().map(format_row).collect()
 }

@@ -1,8 +1,8 @@
 //! Lays out the answer for one store on one screen, with its startup and its basis.
 
-use crate::answer::Layout;
+use crate::answer::{LABEL_COLUMNS, Layout};
 use crate::args::CommonArgs;
-use crate::wrap;
+use crate::table::TableStyle;
 use std::collections::BTreeSet;
 use storescope_bytes::decode::num::long_of;
 use storescope_engine::Analysis;
@@ -13,7 +13,6 @@ use storescope_model::result::advice::AdvisedAction;
 use storescope_model::result::outcome::EndKind;
 use storescope_view::summary::happened::shutdown_and_recovery;
 use storescope_view::summary::{DescribedStep, Invocation, Summary, Warning, edited_notice, step};
-use textwrap::core::display_width;
 
 /// Further warnings are only counted.
 const MAX_WARNINGS: usize = 3;
@@ -50,26 +49,6 @@ pub fn summary_lines(args: &CommonArgs, analysis: &Analysis, outcome: &Outcome) 
     sections.extend(tables);
     sections.retain(|lines| !lines.is_empty());
     sections.join(&String::new())
-}
-
-/// Formats rows of one name and two counts. Names are aligned left, and counts right.
-fn align_columns(rows: &[[String; 3]]) -> Vec<String> {
-    const COLUMN_GAP: usize = 3;
-    let widths: [usize; 3] = std::array::from_fn(|column| {
-        let cell_widths = rows.iter().map(|row| display_width(&row[column]));
-        cell_widths.max().unwrap_or(0)
-    });
-    let [name_width, count_widths @ ..] = widths;
-    let mut lines = Vec::new();
-    for [name, counts @ ..] in rows {
-        let mut line = wrap::pad_to_width(name, name_width);
-        for (count, width) in counts.iter().zip(count_widths) {
-            line.push_str(&" ".repeat(COLUMN_GAP + width - display_width(count)));
-            line.push_str(count);
-        }
-        lines.push(line);
-    }
-    lines
 }
 
 struct SummaryScreen<'s> {
@@ -147,7 +126,7 @@ impl SummaryScreen<'_> {
         }
         let text = |key| self.layout.language.text(key).to_owned();
         let count_cell = |count: Option<u64>| count.map_or("–".to_owned(), format_count);
-        let mut rows = vec![[
+        let mut rows = vec![vec![
             String::new(),
             text(keys::SCREEN_LOST),
             text(keys::SCREEN_REDELIVERED),
@@ -158,29 +137,31 @@ impl SummaryScreen<'_> {
             .iter()
             .filter(|it| it.is_unrepaired || repairs.next().is_some())
         {
-            rows.push([
+            rows.push(vec![
                 plan.explained_label(self.layout.language).to_string(),
                 count_cell(plan.lost),
                 count_cell(plan.redelivered),
             ]);
         }
-        self.layout
-            .section(keys::SCREEN_OPTIONS, align_columns(&rows))
+        self.table(keys::SCREEN_OPTIONS, &rows)
     }
 
     fn summary_count_table(&self) -> Vec<String> {
         let numbers = self.summary.numbers.iter();
-        let rows: Vec<[String; 2]> = numbers
-            .map(|(name, count)| [name.to_string(), format_count(*count)])
+        let rows: Vec<_> = numbers
+            .map(|(name, count)| vec![name.to_string(), format_count(*count)])
             .collect();
-        let widths = rows
-            .iter()
-            .map(|[name, count]| display_width(name) + display_width(count));
-        let width = widths.max().unwrap_or(0) + 3;
-        let lines = rows
-            .iter()
-            .map(|[name, count]| wrap::pad_to_width(name, width - display_width(count)) + count);
-        self.layout.section(keys::SCREEN_AS_IT_IS, lines.collect())
+        self.table(keys::SCREEN_AS_IT_IS, &rows)
+    }
+
+    /// Returns a section whose rows have a name, and then counts.
+    fn table(&self, label: &'static str, rows: &[Vec<String>]) -> Vec<String> {
+        let style = TableStyle {
+            first_count: 1,
+            gap: 3,
+            width: self.layout.width.saturating_sub(LABEL_COLUMNS),
+        };
+        self.layout.section(label, style.lines(rows))
     }
 
     fn shown_warnings(&self) -> impl Iterator<Item = &Warning> {
