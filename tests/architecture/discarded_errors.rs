@@ -49,7 +49,7 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
     ),
     (
         "A folder that only has a likely name may be another user's. It is not continued, and naming it gives the error.",
-        &[("bin/storescope/incident_place", "read_record")],
+        &[("bin/storescope/incident_place", "read_record"), ("bin/storescope/commands/repair/incident", "read_record")],
     ),
     (
         "A failing disk must not prevent a capsule. The file gets no checksum, and the store has recorded the failed read.",

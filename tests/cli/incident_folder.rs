@@ -133,6 +133,33 @@ fn a_later_repair_keeps_the_lists_and_marks_what_it_saves() {
 }
 
 #[test]
+fn the_resend_skips_messages_only_while_their_repair_is_verified_and_in_effect() {
+    let store = zeroed_page();
+    let (here, options) = (store.folder.path(), store.options.join(" "));
+    let folder = here.join("incident");
+    store.run(&format!("report --incident {}", folder.display()));
+    fs::create_dir(here.join("elsewhere")).unwrap();
+    let skipped = || fs::read_to_string(folder.join("resend.jsonl.saved")).unwrap_or_default();
+    let usage = fixtures::disk::usage_option(&store.store).join(" ");
+    let repair = |mode: &str, stop: &str| {
+        let command = format!("{stop}storescope repair {} {mode}", store.store.display());
+        run_in_shell(&command, here).status.success()
+    };
+    let in_place =
+        format!("{options} {usage} --in-place --incident incident --undo elsewhere/undo.zip");
+    assert!(!repair(
+        &in_place,
+        "export STORESCOPE_STOP_AFTER_WRITES=2; "
+    ));
+    assert_eq!(skipped(), "");
+    assert!(repair(&in_place, ""));
+    assert!(skipped().lines().count() > 10_000);
+    assert!(repair("--revert elsewhere/undo.zip", ""));
+    assert_eq!(skipped(), "");
+    assert!(read(&folder, "report.html").contains("That repair was reverted."));
+}
+
+#[test]
 fn a_folder_of_another_stop_or_with_other_files_is_refused() {
     let (one, other) = (restarted(), zeroed_page());
     run_printed(&one, "repair").unwrap();
@@ -180,6 +207,28 @@ fn a_repair_that_is_stopped_anywhere_keeps_its_lists_and_its_folder() {
         );
     }
     assert!(stops >= 6, "{stops}");
+}
+
+#[test]
+fn a_repair_that_is_stopped_at_any_write_of_its_folder_loses_no_list() {
+    let unpack = || operation("rocketmq-stale-entries", "").with("--replicas 1");
+    let expected = saved_by_steps(&unpack());
+    let stops = (0..).take_while(|writes| {
+        let store = unpack();
+        let answer = json(&store, "recover");
+        let repair = commands(&answer)[0];
+        let stopped = format!("export STORESCOPE_STOP_AFTER_FOLDER_WRITES={writes}; {repair}");
+        let is_stopped = !run_in_shell(&stopped, store.folder.path()).status.success();
+        let output = run_in_shell(repair, store.folder.path());
+        assert_eq!(output.status.code(), Some(0), "{writes}: {output:?}");
+        let folder = incident_folder(&store);
+        let lists = ["lost.csv", "resend.jsonl"].map(|name| read(&folder, name));
+        assert_eq!(lists, expected, "{writes}");
+        let report = read(&folder, "report.html");
+        assert!(report.contains("repaired and verified"), "{writes}");
+        is_stopped
+    });
+    assert!(stops.count() >= 9);
 }
 
 #[test]

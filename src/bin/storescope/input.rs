@@ -67,6 +67,14 @@ pub fn open_for_command(args: &mut CommonArgs) -> Result<Analysis, String> {
     prepare(args, analysis, &OtherNodes::default())
 }
 
+/// Like [`open_for_command`], but does not scan the `unedited` files of an earlier analysis again.
+pub fn open_again(args: &mut CommonArgs, unedited: &Store) -> Result<Analysis, String> {
+    let mut files = list_first(args)?;
+    files.reuse_cached_files(unedited);
+    let analysis = open_listed(files, &args.options)?;
+    prepare(args, analysis, &OtherNodes::default())
+}
+
 /// Like [`open_for_command`], but attaches the other stores as replicas, and also returns them.
 pub fn open_with_other_nodes(args: &mut CommonArgs) -> Result<(Analysis, OtherNodes), String> {
     let (analysis, others) = (open_first(args)?, OtherNodes::open(args)?);
@@ -197,13 +205,16 @@ pub fn open(paths: &[PathBuf], options: &RecoveryOptions) -> Result<Analysis, St
 
 /// Like [`open`], for the first store of the arguments, which may be on its broker's host.
 pub fn open_first(args: &CommonArgs) -> Result<Analysis, String> {
+    open_listed(list_first(args)?, &args.options)
+}
+
+fn list_first(args: &CommonArgs) -> Result<Store, String> {
     let (paths, host) = (&args.paths, args.host.as_ref());
     if host.is_none() {
-        return open(paths, &args.options);
+        return list_files(paths);
     }
-    let files =
-        with_listing_progress(|progress| Analysis::list_files_of_host(paths, host, progress));
-    open_listed(files.map_err(|error| error.to_string())?, &args.options)
+    with_listing_progress(|progress| Analysis::list_files_of_host(paths, host, progress))
+        .map_err(|error| error.to_string())
 }
 
 /// Like [`open`], for files that are already listed.

@@ -188,6 +188,11 @@ pub fn folder_of(path: &Path) -> &Path {
     parent.unwrap_or(Path::new("."))
 }
 
+/// Returns the topmost folder that writing `path` would create, or else `path`.
+pub fn first_new_part(path: &Path) -> &Path {
+    (path.ancestors().find(|above| folder_of(above).exists())).unwrap_or(path)
+}
+
 /// Names the files of a command that prints nothing else.
 pub fn written_note<'p>(paths: impl IntoIterator<Item = &'p Path>, language: Language) -> String {
     let paths: Vec<_> = paths

@@ -3,6 +3,7 @@
 use super::Analysis;
 use crate::SimulationError;
 use serde::Deserialize;
+use serde::de::IgnoredAny;
 use std::collections::HashSet;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
 use storescope_bytes::decode::num::u64_of;
@@ -25,6 +26,8 @@ pub struct ExportedLine {
     #[serde(rename = "uniqKey")]
     pub(super) uniq_key: Option<String>,
     transaction: Option<String>,
+    /// It is present if the record is no longer part of its partition.
+    file: Option<IgnoredAny>,
     #[serde(default)]
     compressed: bool,
 }
@@ -34,9 +37,11 @@ impl ExportedLine {
         serde_json::from_str(line).ok()
     }
 
-    /// Returns where the message is stored, as [`position_of`] does for a loss.
-    pub(super) fn position(&self, has_partitions: bool) -> Position {
-        (has_partitions.then(|| self.identity().0), self.offset)
+    /// Returns where the message is stored, as [`position_of`] does for a loss. A stray or
+    /// truncated record has no position, because its successor has the same offset.
+    pub(super) fn position(&self, has_partitions: bool) -> Option<Position> {
+        let partition = has_partitions.then(|| self.identity().0);
+        self.file.is_none().then_some((partition, self.offset))
     }
 
     fn identity(&self) -> (u64, i64, Option<i64>) {
@@ -155,4 +160,24 @@ pub fn export_each_once(
         total.damaged_ranges = total.damaged_ranges.max(part.damaged_ranges);
     }
     Ok(total)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_stray_record_does_not_stand_for_the_successor_with_its_offset() {
+        let slot = Slot::Partition {
+            partition: 0,
+            offset: 7,
+        };
+        let lost = position_of(&Loss::bare("orders".into(), slot));
+        let position = |rest: &str| {
+            let line = format!(r#"{{"topic":"orders","partition":0,"offset":7{rest}}}"#);
+            ExportedLine::parse(&line).unwrap().position(true)
+        };
+        assert_eq!(position(""), lost);
+        assert_eq!(position(r#","file":"orders-0.1a-stray/0.log""#), None);
+    }
 }

@@ -39,7 +39,7 @@ pub(super) struct Exported {
 
 impl Exported {
     pub fn add(&mut self, line: &ExportedLine, has_partitions: bool) {
-        self.positions.insert(line.position(has_partitions));
+        self.positions.extend(line.position(has_partitions));
         self.ids.extend(line.uniq_key.as_ref().map(hash_of));
     }
 
@@ -157,9 +157,10 @@ impl Analysis {
                 .timestamp
                 .into_iter()
                 .for_each(|it| topic.extend_period(it));
+            let position = message.position(has_partitions);
             match line.strip_suffix('}') {
                 _ if !earlier.insert(&message) => {}
-                Some(members) if received.contains(&message.position(has_partitions)) => {
+                Some(members) if position.is_some_and(|it| received.contains(&it)) => {
                     lists.export(&format!(r#"{members},"received":true}}"#));
                 }
                 _ => lists.export(line),

@@ -29,6 +29,8 @@ pub const RESEND: &str = "resend.jsonl";
 pub const JOURNAL: &str = "resend.jsonl.journal";
 /// The digests of the lines whose messages a later repair has saved.
 pub const SAVED: &str = "resend.jsonl.saved";
+/// What becomes [`SAVED`] once the last repair is verified.
+pub const TO_BE_SAVED: &str = "resend.jsonl.planned";
 pub const LOST: &str = "lost.csv";
 pub const REPORT: &str = "report.html";
 

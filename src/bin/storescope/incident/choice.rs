@@ -6,7 +6,7 @@ use crate::clock::now_ms;
 use crate::incident_place::{
     folders_in, is_incident_folder, is_volatile_for, read_record, state_of,
 };
-use crate::output_file::{ensure_outside_stores, folder_of};
+use crate::output_file::{ensure_outside_stores, first_new_part, folder_of};
 use crate::undo_path::time_digits;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -61,12 +61,7 @@ impl Folder {
             }
             None => new_name(parent.unwrap_or(Path::new(""))),
         };
-        let first_new = path.ancestors().find(|above| folder_of(above).exists());
-        ensure_outside_stores(
-            &args.local_paths(),
-            first_new.unwrap_or(&path),
-            args.language,
-        )?;
+        ensure_outside_stores(&args.local_paths(), first_new_part(&path), args.language)?;
         Ok((Self { path, state }, None))
     }
 

@@ -140,7 +140,7 @@ impl Draft {
         let mut small = Vec::new();
         if lists.has_exports {
             small.push((
-                files::SAVED,
+                files::TO_BE_SAVED,
                 saved_lines(folder, analysis, start.plan)?.into_bytes(),
             ));
         }

@@ -107,6 +107,7 @@ impl Folder {
 
     /// Gives a finished file its name in the folder, and makes that survive a power failure.
     fn publish(&self, name: &str, file: UnfinishedFile) -> Result<(), String> {
+        crate::test_stop::FOLDER_WRITES.stop_if_reached();
         let named = file
             .finish(&self.path)
             .and_then(|it| Ok(it.persist(self.path.join(name))?));
@@ -176,6 +177,14 @@ impl Folder {
         Ok(())
     }
 
+    /// Makes the resend send the messages that a repair has saved, because that is reverted.
+    pub fn forget_saved(&self) -> Result<(), String> {
+        match self.path.join(files::SAVED).exists() {
+            true => self.write(files::SAVED, &[]),
+            false => Ok(()),
+        }
+    }
+
     /// Notes that the store's present files belong to this stop, if the folder exists.
     pub fn note_state(&self, args: &CommonArgs) -> Result<(), String> {
         let Some(mut record) = read_record(&self.path)? else {
@@ -195,10 +204,13 @@ impl Folder {
         let language = args.language;
         let (outcomes, mut record) = self.open_uncounted(language)?;
         update(&mut record.starts);
-        // The messages that a reverted repair had saved must be sent after all.
-        let is_reverted = record.starts.iter().any(|start| start.is_reverted);
-        if is_reverted && self.path.join(files::SAVED).exists() {
-            self.write(files::SAVED, &[])?;
+        let is_applied = |start: &RecordedStart| start.is_verified || start.undo_file.is_none();
+        if record.starts.iter().any(|start| start.is_reverted) {
+            self.forget_saved()?;
+        } else if record.starts.last().is_some_and(is_applied)
+            && let Some(digests) = self.read(files::TO_BE_SAVED)?
+        {
+            self.write(files::SAVED, &digests)?;
         }
         self.count(&mut record)?;
         record.add_state(&state_of(args)?.0);

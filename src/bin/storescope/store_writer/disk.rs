@@ -88,8 +88,7 @@ impl Disk for HostDisk {
 
     /// Performs the operation on the host. A file stays open between consecutive writes to it.
     fn perform(&mut self, path: &Path, operation: Operation<'_>) -> io::Result<()> {
-        #[cfg(debug_assertions)]
-        stop_if_due();
+        crate::test_stop::STORE_WRITES.stop_if_reached();
         match operation {
             Operation::CreateFile => create_private_file(&self.entry(path)?),
             Operation::CreateFileFor(attributes, content) => {
@@ -173,19 +172,6 @@ impl HostDisk {
             self.unset_attributes.push(path.to_owned());
         }
         Ok(())
-    }
-}
-
-/// Ends the process as a kill would, once it has done `STORESCOPE_STOP_AFTER_WRITES` operations.
-/// The tests stop whole commands with this. A release build lacks it.
-#[cfg(debug_assertions)]
-fn stop_if_due() {
-    use std::sync::atomic::{AtomicUsize, Ordering};
-    const STATUS_AFTER_SIGKILL: i32 = 137;
-    static DONE: AtomicUsize = AtomicUsize::new(0);
-    let done = DONE.fetch_add(1, Ordering::Relaxed).to_string();
-    if std::env::var_os("STORESCOPE_STOP_AFTER_WRITES").is_some_and(|limit| limit == *done) {
-        std::process::exit(STATUS_AFTER_SIGKILL);
     }
 }
 

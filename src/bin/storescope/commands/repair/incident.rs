@@ -6,7 +6,7 @@ use super::in_place::SavedRepair;
 use super::target::named_folders;
 use crate::args::CommonArgs;
 use crate::incident::{Closing, Draft, Folder, IntendedStart};
-use crate::incident_place::{is_incident_folder, read_record};
+use crate::incident_place::{folders_in, is_incident_folder, read_record};
 use crate::output_file::folder_of;
 use crate::store_writer::Error;
 use crate::terminal::queue_note;
@@ -15,10 +15,13 @@ use storescope_engine::Analysis;
 use storescope_language::keys;
 use storescope_view::incident::RecordedStart;
 
-/// Returns the folder of a repair in place, and its undo file. `undo` is empty unless it was typed.
-pub fn locate(args: &CommonArgs, undo: &Path, named: Option<&Path>) -> Result<(Folder, PathBuf)> {
+/// Returns the folder of a repair in place, and its undo file, which may have been `typed`.
+pub fn locate(
+    args: &CommonArgs,
+    typed: Option<&Path>,
+    named: Option<&Path>,
+) -> Result<(Folder, PathBuf)> {
     named_folders(args)?;
-    let typed = Some(undo).filter(|path| !path.as_os_str().is_empty());
     if let Some(undo) = typed {
         super::ensure_outside_input(args, undo)?;
     }
@@ -115,22 +118,41 @@ pub fn undo_files(args: &CommonArgs, path: &Path) -> Result<Vec<PathBuf>> {
     Ok(files)
 }
 
-/// Notes in its folder that the repair of `undo` is reverted.
-pub fn note_reverted(args: &CommonArgs, undo: &Path) {
-    let beside = folder_of(undo);
-    // Without the folder, the revert is complete all the same.
-    let folder = if is_incident_folder(beside) {
-        Some(Folder::at(beside))
-    } else {
-        Folder::choose(args, None, Some(beside)).ok().map(|it| it.0)
-    };
-    let is_this = |folder: &Folder, file: &String| {
-        folder.path.join(file).canonicalize().ok() == undo.canonicalize().ok()
-    };
-    if let Some(folder) = folder {
-        close(&folder, args, |starts| {
+/// A repair as its incident folder has recorded it.
+pub struct RecordedRepair {
+    folder: Folder,
+    /// How the record names the undo file.
+    undo_file: String,
+}
+
+impl RecordedRepair {
+    /// Finds the folder of `repair`. `typed` is the value of `--revert`.
+    pub fn find(typed: &Path, repair: &SavedRepair) -> Option<Self> {
+        let undo = repair.undo.path().canonicalize().ok()?;
+        let beside = folder_of(repair.undo.path());
+        let named = repair.promise.incident_folder.iter().map(PathBuf::from);
+        let places = [typed, beside].map(Path::to_owned).into_iter().chain(named);
+        places.chain(folders_in(beside)).find_map(|folder| {
+            let starts = read_record(&folder).ok()??.starts;
+            let mut files = starts.into_iter().filter_map(|start| start.undo_file);
+            let is_this =
+                |file: &String| folder.join(file).canonicalize().is_ok_and(|it| it == undo);
+            Some(Self {
+                undo_file: files.find(is_this)?,
+                folder: Folder::at(&folder),
+            })
+        })
+    }
+
+    /// Call this before the first write, because a revert can be interrupted.
+    pub fn prepare_revert(&self) -> Result<()> {
+        self.folder.forget_saved().map_err(Error::other)
+    }
+
+    pub fn note_reverted(&self, args: &CommonArgs) {
+        close(&self.folder, args, |starts| {
             for start in starts {
-                start.is_reverted |= (start.undo_file.iter()).any(|file| is_this(&folder, file));
+                start.is_reverted |= start.undo_file.as_ref() == Some(&self.undo_file);
             }
         });
     }

@@ -24,7 +24,7 @@ use crate::exit::usage_error;
 use crate::incident::{Draft, Folder};
 use crate::input::{OtherNodes, note_unfinished_repair, open_with_other_nodes};
 use crate::marks::RepairKind;
-use crate::output_file::{ensure_outside_stores, folder_of};
+use crate::output_file::{ensure_outside_stores, first_new_part};
 use crate::progress::{with_copy_progress, with_read_progress};
 use crate::store_writer::copy::{self, CopyProgress};
 use crate::store_writer::transaction::{Locked, Verified};
@@ -34,6 +34,7 @@ use crate::terminal::{EXIT_FAILED, discard_notes_after, note_count, queue_note};
 use args::Mode;
 use choice::Choice;
 use in_place::{NewRepair, SavedRepair};
+use incident::RecordedRepair;
 use promise::Promise;
 use report::Report;
 use result::{RepairResult, WrittenTo};
@@ -66,7 +67,8 @@ fn run(
 ) -> ExitCode {
     let mut folder = None;
     if let Mode::InPlace(undo) = &mode {
-        match incident::locate(&args, undo, named_folder) {
+        let typed = Some(undo.as_path()).filter(|path| !path.as_os_str().is_empty());
+        match incident::locate(&args, typed, named_folder) {
             Ok((own, undo)) => (folder, mode) = (Some(own), Mode::InPlace(undo)),
             Err(error) => return failure::report(&args, &mode, error),
         }
@@ -157,8 +159,8 @@ fn repair_in_place(
     let Some(earlier) = SavedRepair::of_earlier_run(args, undo_path)? else {
         let listing = list_before_analysis(args)?;
         return with_plan(args, (plan, folder), true, |mut chosen| {
-            let locked = chosen.lock(disk, &listing, undo_path)?;
-            write_in_place(chosen.args, locked, chosen.promise)
+            let (draft, locked) = chosen.lock(disk, &listing, undo_path)?;
+            write_in_place(chosen.args, publish(draft, locked)?, chosen.promise)
         });
     };
     // Only a comparison with the other nodes can verify their repair.
@@ -202,8 +204,13 @@ fn revert(args: &CommonArgs, disk: &mut HostDisk, path: &Path, is_forced: bool) 
             let earlier = SavedRepair::open(args, &undo_path)?;
             let links = links(&earlier.location, &earlier.undo)?;
             let locked = earlier.lock(disk, Direction::Revert { is_forced })?;
+            let recorded = RecordedRepair::find(path, &earlier);
+            recorded
+                .iter()
+                .try_for_each(RecordedRepair::prepare_revert)?;
             let written = locked.write(RepairKind::InPlace)?;
             commit(disk, &earlier, written.verify(Ok(()))?, None)?;
+            recorded.inspect(|it| it.note_reverted(args));
             Ok::<_, Error>((earlier.promise, links, written.other_change))
         };
         let reverted = revert_one();
@@ -211,7 +218,6 @@ fn revert(args: &CommonArgs, disk: &mut HostDisk, path: &Path, is_forced: bool) 
             Some(_) => reverted.map_err(Error::after_changes)?,
             None => reverted?,
         });
-        incident::note_reverted(args, &undo_path);
     }
     let (promise, links, other_change) =
         last.ok_or_else(|| Error::at(keys::REPAIR_ERROR_INCIDENT_NO_UNDO, path))?;
@@ -242,8 +248,7 @@ fn ensure_outside_input(args: &CommonArgs, path: &Path) -> Result<()> {
 
 /// Like [`ensure_outside_input`], for a file whose folders may have to be created.
 fn ensure_new_path_outside_input(args: &CommonArgs, path: &Path) -> Result<()> {
-    let first_new = path.ancestors().find(|above| folder_of(above).exists());
-    ensure_outside_input(args, first_new.unwrap_or(path))
+    ensure_outside_input(args, first_new_part(path))
 }
 
 /// Lists the input before the analysis reads it, so that any later change shows. An archive has no
@@ -304,6 +309,9 @@ fn with_plan(
     });
     if let Some(Ok(Ending::Written(written))) = &mut ending {
         written.other_nodes = Some(other_nodes);
+        if matches!(written.place, WrittenTo::Store(..)) {
+            written.unedited = analysis.files_unedited_by(&written.promise.steps);
+        }
     }
     ending.unwrap_or(Ok(Ending::Printed(status)))
 }
@@ -358,13 +366,17 @@ impl Chosen<'_> {
         Ok(Ending::Written(Box::new(result)))
     }
 
+    /// Begins the transaction. The caller must [`publish`] the draft before it writes.
     fn lock<'d>(
         &mut self,
         disk: &'d mut HostDisk,
         analysed: &Listing,
         undo: &Path,
-    ) -> Result<Locked<'d>> {
+    ) -> Result<(Option<Draft>, Locked<'d>)> {
         self.complete_promise()?;
+        let folder = self.folder.map(|it| std::path::absolute(&it.path));
+        let folder = folder.transpose().map_err(Error::other)?;
+        self.promise.incident_folder = folder.map(|path| path.to_string_lossy().into_owned());
         let draft = self.draft_of_folder(undo)?;
         let repair = NewRepair {
             target: &self.target,
@@ -376,7 +388,7 @@ impl Chosen<'_> {
             promise: &self.promise,
             analysed,
         };
-        publish(draft, repair.lock(disk, undo)?)
+        Ok((draft, repair.lock(disk, undo)?))
     }
 
     fn draft_of_folder(&self, undo: &Path) -> Result<Option<Draft>> {

@@ -52,6 +52,9 @@ pub struct Promise {
     /// copies.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub all_nodes: Option<RepairRecord>,
+    /// The incident folder, which a revert must update even if it is given only the undo file.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub incident_folder: Option<String>,
     /// What to know before the startup, by language tag.
     notes: BTreeMap<String, Vec<String>>,
 }
@@ -75,6 +78,7 @@ impl Promise {
             lacks_copy: questions.any(|question| question.assumption == Assumption::NoCopy),
             intact_messages: None,
             all_nodes: None,
+            incident_folder: None,
             notes: notes.into(),
         })
     }

@@ -6,12 +6,13 @@ use super::promise::{Promise, unread};
 use super::settings::PathSettings;
 use super::uncopied::{self, Remaining};
 use crate::args::{CommonArgs, Needs};
-use crate::input::{OtherNodes, note_ignored_input, open_for_command};
+use crate::input::{OtherNodes, note_ignored_input, open_again};
 use crate::progress::with_read_progress;
 use crate::store_writer::Disk;
 use crate::store_writer::links::Link;
 use crate::store_writer::transaction::Written;
 use std::path::PathBuf;
+use storescope_bytes::store::Store;
 use storescope_model::Outcome;
 use storescope_model::broker::RecoveryOptions;
 use storescope_model::result::plan::Plan;
@@ -24,6 +25,8 @@ pub struct RepairResult {
     options: RecoveryOptions,
     /// It is `None` if this run has completed an interrupted repair without opening them.
     pub other_nodes: Option<OtherNodes>,
+    /// The files that this run has analysed, and that the repair has left alone.
+    pub unedited: Store,
 }
 
 pub enum WrittenTo {
@@ -52,6 +55,7 @@ impl RepairResult {
             promise,
             options: args.startup_options(),
             other_nodes: None,
+            unedited: Store::default(),
         }
     }
 
@@ -92,7 +96,7 @@ impl RepairResult {
             }
         };
         let mut recover = || {
-            let analysis = open_for_command(&mut args).map_err(unread)?;
+            let analysis = open_again(&mut args, &self.unedited).map_err(unread)?;
             let outcome = with_read_progress(|progress| analysis.outcome(progress));
             let outcome = outcome.map_err(unread)?;
             let plans = analysis.plans(&mut drop).map_err(unread)?.to_vec();

@@ -67,12 +67,10 @@ impl Repairer {
             choice,
             promise,
             target,
-            folder: None,
+            folder: folder.as_ref(),
         };
         let disk = &mut HostDisk::default();
-        let draft = |folder| incident::draft(folder, args, analysis, &chosen.choice, Some(&undo));
-        let draft = folder.as_ref().map(draft).transpose()?;
-        let mut locked = chosen.lock(disk, &self.analysed?, &undo)?;
+        let (draft, mut locked) = chosen.lock(disk, &self.analysed?, &undo)?;
         before_writing();
         side_files::create_folder(locked.disk(), folder_of(&undo))?;
         let written = super::publish(draft, locked)?.write(RepairKind::Unattended)?;
