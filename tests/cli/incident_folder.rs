@@ -1,7 +1,7 @@
 //! The incident folder: what a repair saves before its first write, and the closing report.
 
 use crate::support::incidents::{incident, json, operation, zero_middle_page};
-use crate::support::scratch::{Scratch, json_lines, run, stdout};
+use crate::support::scratch::{STARTUP_TIME, Scratch, json_lines, run, stdout};
 use crate::support::steps::{commands, incident_folder, run_in_shell, run_printed, saved_by_steps};
 use std::fs;
 use std::os::unix::fs::MetadataExt;
@@ -145,8 +145,10 @@ fn the_resend_skips_messages_only_while_their_repair_is_verified_and_in_effect()
         let command = format!("{stop}storescope repair {} {mode}", store.store.display());
         run_in_shell(&command, here).status.success()
     };
-    let in_place =
-        format!("{options} {usage} --in-place --incident incident --undo elsewhere/undo.zip");
+    let in_place = format!(
+        "{options} {usage} --at {STARTUP_TIME} --in-place \
+         --incident incident --undo elsewhere/undo.zip"
+    );
     assert!(!repair(
         &in_place,
         "export STORESCOPE_STOP_AFTER_WRITES=2; "
@@ -229,6 +231,21 @@ fn a_repair_that_is_stopped_at_any_write_of_its_folder_loses_no_list() {
         is_stopped
     });
     assert!(stops.count() >= 9);
+}
+
+#[test]
+fn a_second_run_keeps_the_record_of_a_repair_that_changes_no_size_or_time() {
+    let store = operation("rocketmq-stale-entries", "").with("--replicas 1");
+    let answer = json(&store, "recover");
+    for _ in 0..2 {
+        let output = run_in_shell(commands(&answer)[0], store.folder.path());
+        assert_eq!(output.status.code(), Some(0), "{output:?}");
+    }
+    let folder = incident_folder(&store);
+    assert!(read(&folder, "report.html").contains("repaired and verified"));
+    let revert = format!("repair --revert {}", folder.display());
+    assert_eq!(run(&revert, &store.store, &[]).status.code(), Some(0));
+    assert_eq!(json(&store, "recover")["problems"], answer["problems"]);
 }
 
 #[test]

@@ -7,7 +7,9 @@ use crate::support::incidents::{LOG, incident, overwrite};
 use std::fs::{self, File};
 use std::io::{BufWriter, Write};
 use std::path::Path;
-use storescope_bytes::store::disk;
+use std::rc::Rc;
+use storescope_bytes::store::cache::Cache;
+use storescope_bytes::store::{StorePath, disk};
 use storescope_engine::Analysis;
 
 const LOG_MIB: u64 = 128;
@@ -157,4 +159,23 @@ fn the_plans_do_not_read_the_active_segment_again() {
     analysis.plans(&mut drop).unwrap();
     let of_plans = calls.get() - of_startup;
     assert!(of_plans <= 10, "{of_plans} reads");
+}
+
+#[test]
+fn a_store_that_is_opened_again_keeps_the_cache_of_its_unchanged_files() {
+    let folder = tempfile::tempdir().unwrap();
+    let write = |name, len| fs::write(folder.path().join(name), vec![1; len]).unwrap();
+    let list = || disk::open(folder.path(), &mut drop).unwrap();
+    write("kept", 100_000);
+    write("grown", 100_000);
+    let mut earlier = list();
+    Cache::wrap_store_files(&mut earlier);
+    write("grown", 100_001);
+    let mut later = list();
+    later.reuse_cached_files(&earlier);
+    let is_reused = |name| {
+        let [then, now] = [&earlier, &later].map(|it| it.get(&StorePath::new(name)).unwrap());
+        Rc::ptr_eq(then, now)
+    };
+    assert_eq!(["kept", "grown"].map(is_reused), [true, false]);
 }

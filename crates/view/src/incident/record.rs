@@ -120,7 +120,10 @@ impl IncidentRecord {
     /// Adds `start`, in place of those that began in the same state: they were reverted, or never
     /// applied.
     pub fn add_start(&mut self, start: RecordedStart) {
-        let repeated = self.starts.iter().position(|it| it.state == start.state);
+        // A repair keeps the times of the files, so it can leave the state as it was.
+        let stays =
+            |it: &RecordedStart| it.is_verified && !it.is_reverted && start.undo_file.is_none();
+        let repeated = (self.starts.iter()).position(|it| it.state == start.state && !stays(it));
         self.starts.truncate(repeated.unwrap_or(usize::MAX));
         self.add_state(&start.state);
         self.starts.push(start);

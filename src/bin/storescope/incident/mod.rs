@@ -185,15 +185,6 @@ impl Folder {
         }
     }
 
-    /// Notes that the store's present files belong to this stop, if the folder exists.
-    pub fn note_state(&self, args: &CommonArgs) -> Result<(), String> {
-        let Some(mut record) = read_record(&self.path)? else {
-            return Ok(());
-        };
-        record.add_state(&state_of(args)?.0);
-        self.write(files::RECORD, record.to_json().as_bytes())
-    }
-
     /// Notes what has become of the store, writes the report, and returns the remaining steps.
     /// `update` changes the record's starts.
     pub fn close(

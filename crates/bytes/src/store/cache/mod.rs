@@ -207,27 +207,6 @@ mod tests {
     }
 
     #[test]
-    fn a_store_that_is_opened_again_keeps_the_cache_of_its_unchanged_files() {
-        let folder = tempfile::tempdir().unwrap();
-        let write = |name, len| std::fs::write(folder.path().join(name), vec![1; len]).unwrap();
-        let list = || crate::store::disk::open(folder.path(), &mut drop).unwrap();
-        write("kept", 100_000);
-        write("grown", 100_000);
-        let mut earlier = list();
-        Cache::wrap_store_files(&mut earlier);
-        write("grown", 100_001);
-        let mut later = list();
-        later.reuse_cached_files(&earlier);
-        later.record_failed_reads();
-        let new: Vec<_> = Cache::wrap_store_files(&mut later)
-            .files
-            .into_iter()
-            .map(|(path, _)| path)
-            .collect();
-        assert_eq!(new, [StorePath::new("grown")]);
-    }
-
-    #[test]
     fn the_zeros_are_read_once_however_often_the_end_is_searched() {
         let (_, file, host) = cached(preallocated(5001));
         for _ in 0..10 {

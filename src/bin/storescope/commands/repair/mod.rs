@@ -80,13 +80,10 @@ fn run(
         Ok(Ending::Printed(status)) => status,
         Ok(Ending::Written(written)) => {
             discard_notes_after(notes_about_arguments);
-            // Once the mark is gone, only the store's state leads a later run to the folder.
-            if let Some(Err(error)) = folder.map(|it| it.note_state(&args)) {
-                queue_note(&error);
-            }
-            let assessment = written.assess(&args, &mut disk);
-            let is_verified = assessment.1.is_ok();
-            let closing = folder.and_then(|it| incident::close_repaired(it, &args, is_verified));
+            let mut closing = None;
+            let assessment = written.assess(&args, &mut disk, |is_verified| {
+                closing = folder.and_then(|it| incident::close_repaired(it, &args, is_verified));
+            });
             (Report::new(&args, &written.promise).with_closing(closing))
                 .print_written(&written, assessment)
         }

@@ -60,9 +60,16 @@ impl RepairResult {
     }
 
     /// Assesses the result with the options that the user typed. A repair in place is committed if
-    /// it keeps its promise.
-    pub fn assess(&self, typed: &CommonArgs, disk: &mut dyn Disk) -> Assessment {
+    /// it keeps its promise. `record` learns first whether it does, because no later run returns to
+    /// a committed repair.
+    pub fn assess(
+        &self,
+        typed: &CommonArgs,
+        disk: &mut dyn Disk,
+        record: impl FnOnce(bool),
+    ) -> Assessment {
         let (recovered, promise_kept) = self.read_back(typed);
+        record(promise_kept.is_ok());
         let verification = match &self.place {
             WrittenTo::Copy { .. } => promise_kept,
             WrittenTo::Store(written, _) => {

@@ -74,11 +74,7 @@ impl Repairer {
         before_writing();
         side_files::create_folder(locked.disk(), folder_of(&undo))?;
         let written = super::publish(draft, locked)?.write(RepairKind::Unattended)?;
-        let verified = verify(args, disk, written, chosen.promise);
-        if let Some(folder) = &folder {
-            incident::close_repaired(folder, args, verified.is_ok());
-        }
-        verified.map(|()| undo)
+        verify(args, disk, written, chosen.promise, folder.as_ref()).map(|()| undo)
     }
 }
 
@@ -100,9 +96,7 @@ pub fn complete(args: &CommonArgs, undo: &Path) -> Result<()> {
     let disk = &mut HostDisk::default();
     let locked = earlier.lock(disk, Direction::Complete)?;
     let written = locked.write(RepairKind::Unattended)?;
-    let verified = verify(&args, disk, written, earlier.promise);
-    incident::close_repaired(&folder, &args, verified.is_ok());
-    verified
+    verify(&args, disk, written, earlier.promise, Some(&folder))
 }
 
 fn verify(
@@ -110,9 +104,15 @@ fn verify(
     disk: &mut HostDisk,
     written: Written,
     promise: Promise,
+    folder: Option<&Folder>,
 ) -> Result<()> {
     let place = WrittenTo::Store(Box::new(written), Vec::new());
-    let (_, verification) = RepairResult::new(args, place, promise).assess(args, disk);
+    let (_, verification) =
+        RepairResult::new(args, place, promise).assess(args, disk, |is_verified| {
+            if let Some(folder) = folder {
+                incident::close_repaired(folder, args, is_verified);
+            }
+        });
     verification
 }
 
