@@ -32,6 +32,27 @@ fn the_repair_leaves_no_stale_entry_and_exports_what_stays_truncated() {
 }
 
 #[test]
+fn every_trace_of_an_earlier_truncation_is_in_one_problem() {
+    let store = operation("rocketmq-exported-twice", "").with("--replicas 1");
+    let answer = json(&store, "recover");
+    let problem = &answer["problems"][0];
+    assert_eq!(problem["id"], "truncated-earlier");
+    assert_eq!(problem["lost"]["asItIs"], 389);
+    let indexes = problem["findings"].as_array().unwrap().iter();
+    let ids =
+        Vec::from_iter(indexes.map(|it| &answer["findings"][it.as_u64().unwrap() as usize]["id"]));
+    for id in [
+        "truncated-in-log",
+        "stale-entries",
+        "offsets-reused",
+        "positions-passed",
+    ] {
+        assert!(ids.iter().any(|it| *it == id), "{id}: {ids:?}");
+    }
+    assert!(!screen(&store).contains("is damaged"));
+}
+
+#[test]
 fn a_group_that_has_passed_reused_offsets_goes_back_to_the_first() {
     let commands = |name| {
         let answer = json(&operation(name, "").with("--replicas 1"), "recover");

@@ -1,5 +1,6 @@
 //! Joins the problems of several startups into those of the store, and gives each its remedies.
 
+use super::earlier_truncation;
 use super::faults::is_same_fault;
 use super::findings::{expires_timers, identity, is_due_to_downtime};
 use super::intended::is_intended;
@@ -49,6 +50,9 @@ pub fn combine(outcome: &Outcome, plans: &mut [Plan], revealed: Vec<Problem>) ->
         list.offer_plan(index, remaining);
     }
     list.add_last_resorts(local);
+    if !outcome.broker.has_partitions() {
+        earlier_truncation::unite(&mut list.problems);
+    }
     list.problems
 }
 
@@ -443,7 +447,7 @@ impl Combination<'_> {
     }
 }
 
-fn give(problem: &mut Problem, remedy: Remedy) {
+pub(super) fn give(problem: &mut Problem, remedy: Remedy) {
     if !problem.remedies.contains(&remedy) {
         problem.remedies.push(remedy);
     }

@@ -120,7 +120,8 @@ fn find_cause(
     } else if finding.is(FindingRole::TruncatedMetadata) {
         fault(&|it| it.cause.kind.truncates())
     } else if finding.is(FindingRole::FollowsEarlierTruncation) {
-        find(&|it| it.findings.iter().any(is_of_past))
+        // It may be an effect of the repair, so it waits for `earlier_truncation::unite`.
+        None
     } else if finding.is(FindingRole::FollowsLoss) {
         fault(&|it| it.cause.kind.truncates())
             .or_else(|| fault(&is_tail))

@@ -13,12 +13,14 @@
 //! | `startup` | Lists the problems of one startup, with their costs. |
 //! | `side_effects` | Divides the harms that a plan counts as a whole among them. |
 //! | `combination` | Joins the startups' problems, and gives each its remedies. |
+//! | `earlier_truncation` | Unites the traces of an earlier truncation of a commit log. |
 //! | `repaired` | Finds the problems that a plan's scopes overlap. |
 //! | `intended` | Recognises what a repair has done on purpose. |
 //! | `unrecorded` | Derives the problems of an analysis that has not recorded any. |
 
 mod combination;
 pub(super) mod damaged_bytes;
+mod earlier_truncation;
 mod faults;
 pub(super) mod findings;
 mod intended;

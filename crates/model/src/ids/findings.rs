@@ -432,7 +432,7 @@ findings! {
         pub K_OUTDATED_FILLER = "k-outdated-filler",
         pub K_TIME_INDEX = "k-time-index",
         pub K_TXN_INDEX = "k-txn-index",
-        pub STALE_ENTRIES = "stale-entries",
+        pub STALE_ENTRIES = "stale-entries" as FollowsEarlierTruncation,
         pub STARTUP_HARMS = "startup-harms",
         pub UNIT_AHEAD = "unit-ahead",
         pub UNIT_EMPTY = "unit-empty",
@@ -479,7 +479,7 @@ findings! {
         pub PLAN_QUEUES_RESTART = "plan-queues-restart" as RestartsQueues,
     }
     [Past, ShiftedOffsets, Measured, Nothing] {
-        pub OFFSETS_REUSED = "offsets-reused",
+        pub OFFSETS_REUSED = "offsets-reused" as FollowsEarlierTruncation,
     }
 
     // Messages are delivered late, or again.

@@ -199,10 +199,20 @@ impl Problem {
         let named = match self.cause.kind {
             CauseKind::Finding => self.findings.first().map(|finding| &finding.id),
             CauseKind::Failure => self.cause.rule.as_ref(),
-            _ => None,
+            _ => self
+                .earlier_truncation_with_remains()
+                .map(|finding| &finding.id),
         };
         let damage = self.cause.damage.map(DamageKind::as_str);
         (named.map(String::as_str).or(damage)).unwrap_or(self.cause.kind.as_str())
+    }
+
+    /// Returns the earlier truncation whose remains recovery rejects, if that is this problem.
+    #[doc(hidden)]
+    pub fn earlier_truncation_with_remains(&self) -> Option<&Finding> {
+        let first = self.findings.first()?;
+        (self.cause.kind == CauseKind::RejectedRecord && first.is(FindingRole::EarlierTruncation))
+            .then_some(first)
     }
 
     /// Returns where the cause is. A problem of the host or of the settings has no place.

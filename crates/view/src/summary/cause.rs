@@ -21,6 +21,10 @@ pub(super) fn describe_cause(context: &SummaryContext<'_>, problem: &Problem) ->
     let cause = &problem.cause;
     let text = |key| context.sentence(key, &cause.facts);
     let sentence = match cause.kind {
+        _ if let Some(earlier) = problem.earlier_truncation_with_remains() => {
+            describe_finding(context, &[FindingText::Statement], earlier, problem)
+                .then(text(keys::CAUSE_TRUNCATES_REMAINS))
+        }
         CauseKind::Finding => return describe_own_finding(context, problem),
         CauseKind::Failure => describe_failure(context, cause),
         CauseKind::ReadError if cause.facts.is_empty() => text(keys::VERDICT_UNREADABLE),
@@ -80,6 +84,7 @@ pub(super) fn describe_consequences(context: &SummaryContext<'_>, problem: &Prob
     let own = own_finding(context, problem);
     let follows = [
         FindingRole::FollowsLoss,
+        FindingRole::FollowsEarlierTruncation,
         FindingRole::FollowsLogDamage,
         FindingRole::MissesDeliveredCopy,
         FindingRole::SkipsTimers,
@@ -91,6 +96,7 @@ pub(super) fn describe_consequences(context: &SummaryContext<'_>, problem: &Prob
             own.id == finding.id
                 || context.finding_text(FindingText::Statement, own).is_some()
                     && !finding.is(FindingRole::FollowsLoss)
+                    && !finding.is(FindingRole::FollowsEarlierTruncation)
         }
         None => !follows.into_iter().any(|role| finding.is(role)),
     };

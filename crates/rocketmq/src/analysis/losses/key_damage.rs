@@ -40,9 +40,12 @@ struct IndexReader<'s> {
 }
 
 /// The digests of a file's entries for the runs that were compared with it, each with the number of
-/// the next entry. They are found by the position of the first entry and by the run's log offsets.
+/// the next entry.
 #[derive(Default)]
-struct KnownDigests(RefCell<BTreeMap<(u64, [i64; 2]), (IndexEntryDigest, i64)>>);
+struct KnownDigests(RefCell<BTreeMap<RunInFile, (IndexEntryDigest, i64)>>);
+
+/// The position of a run's first entry, and the run's log offsets.
+type RunInFile = (u64, [i64; 2]);
 
 impl<'s> IndexedKeys<'s> {
     /// Opens the index files of `store`, each of which has this many hash `slots`.
