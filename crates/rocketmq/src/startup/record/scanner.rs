@@ -208,8 +208,9 @@ mod tests {
                 }
             }
             assert_eq!(messages + visited, 20_000);
+            let visited_bytes = visited * (file.size() / 20_000);
             assert!(
-                runs < 300 && visited < 200,
+                runs < 300 && visited_bytes <= 256 << 10,
                 "{runs} runs, {visited} records"
             );
         }
