@@ -275,11 +275,13 @@ fn a_revert_without_a_usable_undo_file_says_how_to_start_afresh() {
 }
 
 #[test]
-fn the_mark_names_its_undo_file_without_the_working_directory() {
+fn the_mark_has_the_absolute_path_and_the_time_of_its_undo_file() {
     let node = interrupt(&ALONE);
     let mark = fs::read_to_string(node.path("store").join(MARK)).unwrap();
     let undo = node.path("../undo.zip").canonicalize().unwrap();
     assert_eq!(mark.lines().next(), undo.to_str());
+    let time = |path: PathBuf| path.metadata().unwrap().modified().unwrap();
+    assert_eq!(time(node.path("store").join(MARK)), time(undo));
 }
 
 /// A full disk leaves the mark empty.

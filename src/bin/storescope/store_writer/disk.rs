@@ -245,6 +245,8 @@ fn create_file_for(place: &Place, attributes: Attributes, content: &[u8]) -> io:
     }
     if !content.is_empty() {
         write_at(file.handle(), 0, content)?;
+        // The write has changed the time.
+        try_set_attributes(file.handle(), attributes)?;
         file.handle().sync_all()?;
     }
     file.finish_as_new(&path)
