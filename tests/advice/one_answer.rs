@@ -91,7 +91,7 @@ fn the_plan_that_the_steps_apply_is_the_advised_one() {
 fn the_headline_names_a_repair_that_precedes_the_start() {
     let text = screen(&site("rocketmq-groups-past-the-end"));
     assert!(
-        text.starts_with("Do not start the broker yet: at least 483 messages are missing")
+        text.starts_with("Do not start the broker yet: at least 462 messages are missing")
             && text
                 .contains("A repair cannot bring them back, but keeps new ones from being skipped"),
         "{text}"

@@ -39,13 +39,13 @@ fn two_damaged_pages_are_two_problems_with_their_own_costs() {
 fn a_repair_moves_no_message_of_a_recreated_topic_to_another_queue() {
     let store = site("rocketmq-unverified-repair");
     assert_says(&store, &["A repair saves 830"]);
-    assert_eq!(stated_losses(&store), [838, 8]);
+    assert_eq!(stated_losses(&store), [837, 7]);
 }
 
 #[test]
 fn the_printed_repair_lowers_every_offset_that_is_past_the_end() {
     let store = site("rocketmq-groups-past-the-end");
-    assert_says(&store, &["at least 483", "g_push", "g_seq", "g_pop"]);
+    assert_says(&store, &["at least 462", "g_push", "g_seq", "g_pop"]);
     assert!(run_printed_repair(&store));
     let findings = json(&store, "offsets")["findings"].to_string();
     assert!(!findings.contains("positions-beyond"), "{findings}");

@@ -17,12 +17,12 @@ fn damaged() -> Scratch {
 #[test]
 fn the_printed_list_omits_what_the_repair_saves() {
     let store = damaged();
-    assert_eq!(stated_losses(&store), [1210, 5]);
+    assert_eq!(stated_losses(&store), [1209, 4]);
     assert_eq!(
         json_lines(&store.run("losses --user-messages --json")).len(),
-        1210
+        1209
     );
-    assert_eq!(count_saved_by_steps(&store), 5);
+    assert_eq!(count_saved_by_steps(&store), 4);
 }
 
 #[test]

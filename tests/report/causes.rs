@@ -350,7 +350,7 @@ fn damage_that_begins_in_a_queue_without_files_is_one_cause() {
     fs::remove_dir_all(store.store.join("consumequeue/Tx/1")).unwrap();
     let text = screen(&store.with("--broker rocketmq-4.9.7 --at 1794381812978"));
     assert_eq!(text.matches("of zeros").count(), 1, "{text}");
-    assert!(text.contains("This loses 76 messages"), "{text}");
+    assert!(text.contains("This loses at least 76 messages"), "{text}");
 }
 
 /// Recovery then scans no message, and so learns no time of the last write.

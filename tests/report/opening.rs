@@ -52,7 +52,7 @@ fn the_assumption_that_decides_the_remedy_is_named() {
             "from the message at offset 2179028",
             "from the message at offset 2280933",
             "369 messages would be lost",
-            "saves 351 and leaves 18 messages lost",
+            "saves 351 and leaves at least 18 messages lost",
             "this node has the only copy",
         ],
     );

@@ -178,7 +178,10 @@ fn counts_name_their_plan_and_repeated_findings_share_a_row() {
     let evidence = evidence(&analyse(&store));
     let english = Language::English;
     let report = markdown(&evidence, english);
-    for count in ["| 10 duplicates | 24 duplicates |", "| 360 lost | 9 lost |"] {
+    for count in [
+        "| 10 duplicates | 24 duplicates |",
+        "| at least 360 lost | at least 9 lost |",
+    ] {
         assert!(report.contains(count), "{report}");
     }
 

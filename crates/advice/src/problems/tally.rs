@@ -54,6 +54,9 @@ impl Share {
         self.has_presumed_kinds |= matches!(loss.slot, Slot::Partition { .. })
             && loss.evidence >= LossEvidence::Gap
             && !loss.is_user_message();
+        // Without its entries, a queue shows no gap if its last messages are destroyed.
+        self.cost.is_lower_bound |=
+            matches!(loss.slot, Slot::Queue { .. }) && loss.evidence == LossEvidence::Gap;
         self.cost.is_lower_bound |= self.has_presumed_kinds && self.cost.lost() > 0;
         self
     }

@@ -3,7 +3,6 @@
 //! Each check reads only file headers, single queue entries and records, or a file of `config/`.
 
 use crate::analysis::retention::LogFileAges;
-use crate::consumer_offsets::tables::parse_committed_offsets;
 use crate::contents::running::RunningBroker;
 use crate::format::{layout, topics};
 use crate::ids;
@@ -13,6 +12,7 @@ use crate::records;
 use crate::release::Release;
 use crate::startup::metadata::config;
 use crate::startup::metadata::config_in_rocksdb::{has_metadata_database, version_counter};
+use crate::startup::metadata::offset_table::parse_committed_offsets;
 use std::collections::BTreeSet;
 use storescope_bytes::store::{ReadError, StorePath};
 use storescope_model::broker::advisor::SimulatedStartup;

@@ -7,7 +7,7 @@
 use super::admin_commands::{TopicOptions, group_options};
 use super::resume::{is_below_minimum, is_reset_to_zero, message_span};
 use super::routes::{Routes, is_built_in_topic, missing_group_findings};
-use super::tables::{self, CommittedOffsets, ConfigTables};
+use super::tables::ConfigTables;
 use super::{BrokerConfig, UNKNOWN_TIME, delayed};
 use crate::analysis::losses::contradictions::phantom_queues;
 use crate::contents::running::RunningBroker;
@@ -19,6 +19,7 @@ use crate::open::parts::{is_config_lost, is_queue_unknown, lacks_queue};
 use crate::options::DOUBLE_WRITE;
 use crate::startup::metadata::config::{self, LoadedConfig};
 use crate::startup::metadata::config_in_rocksdb::has_metadata_database;
+use crate::startup::metadata::offset_table::{CommittedOffsets, parse_committed_offsets};
 use std::collections::BTreeSet;
 use storescope_bytes::decode::num::{long_len, pos_of};
 use storescope_bytes::store::{ReadError, Store, StorePath};
@@ -242,7 +243,7 @@ fn is_offsets_file_current(
     let Some(backup) = config::read_text(original, &StorePath::new(&format!("{path}.bak")))? else {
         return Ok(false);
     };
-    let backup = tables::parse_committed_offsets(&fastjson::salvage(&backup));
+    let backup = parse_committed_offsets(&fastjson::salvage(&backup));
     Ok(backup
         .iter()
         .all(|(key, offsets)| tables.positions.get(key) >= Some(offsets)))
@@ -341,7 +342,7 @@ fn report_offsets_backup_used(
         // Only the backup exists, so there are no newer offsets to compare it with.
         return Ok(());
     };
-    let salvaged = tables::parse_committed_offsets(&fastjson::salvage(&text));
+    let salvaged = parse_committed_offsets(&fastjson::salvage(&text));
     let messages = record_redeliveries(running, &salvaged, &mut offsets.groups)?;
     let id = match messages {
         0 => ids::POSITIONS_BACKUP_UNCOUNTED,

@@ -48,6 +48,7 @@ use super::release::Release;
 use super::startup::MAX_PHY_OFFSET_OF_CONSUME_QUEUE;
 use super::startup::metadata::config::{self, LoadedConfig};
 use crate::ids;
+use crate::startup::metadata::offset_table::parse_committed_offsets;
 pub(crate) use duplicates::count_redelivered;
 pub use duplicates::delivered_twice;
 pub(crate) use passed::find_passed_messages;
@@ -284,7 +285,7 @@ fn finding_rank(finding: &Finding) -> usize {
 pub fn from_offsets_file(path: &StorePath, text: &str) -> Option<ConsumerOffsets> {
     let json = fastjson::parse(text).ok()?;
     let mut groups = Vec::new();
-    for ((group, topic), queue_offsets) in tables::parse_committed_offsets(&json) {
+    for ((group, topic), queue_offsets) in parse_committed_offsets(&json) {
         for (queue_id, offset) in queue_offsets {
             groups.push(GroupProgress {
                 group: group.clone(),

@@ -13,13 +13,14 @@
 //! | The queues were once longer | The first message since the last startup |
 //! | None of these, as for a queue that began again | The queue's first message |
 
-use super::tables::{CommittedOffsets, ConfigTables, parse_committed_offsets};
+use super::tables::ConfigTables;
 use crate::contents::look_up;
 use crate::contents::running::RunningBroker;
 use crate::format::{fastjson, layout};
 use crate::open::detect_version::read_checkpoint;
 use crate::release::Release;
 use crate::startup::metadata::config;
+use crate::startup::metadata::offset_table::{CommittedOffsets, parse_committed_offsets};
 use crate::{earlier_truncation, ids};
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};

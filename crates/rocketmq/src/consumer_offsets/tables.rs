@@ -3,6 +3,7 @@
 use crate::format::{fastjson, layout};
 use crate::release::Release;
 use crate::startup::metadata::config::LoadedConfig;
+use crate::startup::metadata::offset_table::{CommittedOffsets, parse_committed_offsets};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use storescope_model::replay::reserved_names::is_built_in_group;
@@ -34,9 +35,6 @@ impl TopicQueueCounts {
         }
     }
 }
-
-/// The committed offsets, by group and topic, and then by queue id.
-pub type CommittedOffsets = BTreeMap<(String, String), BTreeMap<i32, i64>>;
 
 /// The broker's tables of topics, groups and committed offsets.
 #[derive(Default)]
@@ -81,23 +79,3 @@ impl ConfigTables {
 pub(super) const DEFAULT_QUEUES: i32 = 16;
 /// Limits the number of queues, in case the configured value is corrupt.
 const MAX_QUEUES: i32 = 1 << 16;
-
-/// Parses the contents of `consumerOffset.json`, such as `{"offsetTable":{"TopicA@group":{0:12}}}`.
-pub fn parse_committed_offsets(json: &Value) -> CommittedOffsets {
-    let table = json.get("offsetTable").and_then(Value::as_object);
-    let mut offsets = BTreeMap::new();
-    for (key, queues) in table.into_iter().flatten() {
-        // The broker's own tools also ignore a key without exactly one `@`.
-        let Some((topic, group)) = key
-            .split_once('@')
-            .filter(|(_, group)| !group.contains('@'))
-        else {
-            continue;
-        };
-        let queues = queues.as_object().into_iter().flatten();
-        let queues = queues
-            .filter_map(|(id, offset)| Some((fastjson::int_key(id)?, fastjson::long(offset)?)));
-        offsets.insert((group.to_owned(), topic.to_owned()), queues.collect());
-    }
-    offsets
-}

@@ -435,10 +435,11 @@ impl<'r> RunningBroker<'r> {
             };
             let in_file = i64::from(file.wrote.saturating_sub(position) / UNIT).max(1);
             offsets.start = first.saturating_add(in_file).min(offsets.end);
-            let mut bytes = vec![[0; 20]; num::usize_of(offsets.start.abs_diff(first))];
+            let mut bytes =
+                vec![[0; consume_queue::UNIT_BYTES]; num::usize_of(offsets.start.abs_diff(first))];
             (self.disk.reader(file.file))
                 .read_exact_at(pos_of(position.into()), bytes.as_flattened_mut())?;
-            let parse = |bytes: &[u8; 20]| {
+            let parse = |bytes: &[u8; consume_queue::UNIT_BYTES]| {
                 consume_queue::parse_queue_entry(&mut Cursor::whole(bytes), &mut ()).ok()
             };
             units.extend(bytes.iter().filter_map(parse));

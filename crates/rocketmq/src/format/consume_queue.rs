@@ -18,6 +18,8 @@ use storescope_bytes::decode::{Cursor, CursorError, Fields, Value};
 pub const UNIT: i32 = 20;
 /// The size of a consume queue entry in bytes, as a `u64`.
 pub const UNIT_U64: u64 = 20;
+/// [`UNIT`] as the length of an array.
+pub const UNIT_BYTES: usize = 20;
 
 /// A consume queue entry: the commit log offset, size and tag hash of one message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -22,6 +22,8 @@ pub(crate) const DEAD_LETTER_PREFIX: &str = "%DLQ%";
 /// The consumer group under which the broker's transaction checker stores its offsets in the topics
 /// [`HALF`] and [`OP`].
 pub const TRANSACTION_GROUP: &str = "CID_RMQ_SYS_TRANS";
+/// The id of the only queue of the topics [`HALF`] and [`OP`].
+pub const TRANSACTION_QUEUE: i32 = 0;
 
 /// Returns true for a topic that holds messages until the broker stores them again under their real
 /// topic.

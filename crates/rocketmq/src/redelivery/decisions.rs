@@ -3,7 +3,7 @@
 
 use crate::contents::running::RunningBroker;
 use crate::format::consume_queue::Unit;
-use crate::format::topics;
+use crate::format::topics::{self, TRANSACTION_QUEUE};
 use crate::startup::record::entry_digest::EntryContentDigest;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -12,8 +12,6 @@ use std::rc::Rc;
 use storescope_bytes::decode::num::pos_of;
 use storescope_bytes::store::ReadError;
 
-/// The id of the only queue of the half topic and of the op topic.
-pub(super) const TRANSACTION_QUEUE: i32 = 0;
 /// A block of op records is read again if an edit touches the log between them.
 const RECORDS_PER_BLOCK: usize = 256;
 

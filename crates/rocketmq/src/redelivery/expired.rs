@@ -7,7 +7,7 @@
 
 use super::{
     DelayedOrHalfMessage, LAST_CHECK, NO_DUE_TIME, QueueReader, TRANSACTION_QUEUE,
-    read_transaction_check_offsets,
+    TransactionCheckOffsets,
 };
 use crate::analysis::retention::{hours_for_another_week, retention_ms};
 use crate::contents::running::{BrokerStateAfterStartup, RunningBroker};
@@ -91,7 +91,7 @@ pub(crate) fn add_expired_transactions(
         running,
         window: None,
     };
-    let committed = read_transaction_check_offsets(original, release)?;
+    let committed = TransactionCheckOffsets::read(original, release.known)?;
     let undecided = reader.undecided_half_messages(&committed)?;
     let mut expired = reader.last_forms(&undecided)?;
     expired.retain(|half| {

@@ -15,7 +15,6 @@ mod skipped;
 pub(super) use expired::{RETENTION_SETTING, add_expired_transactions, keep_transactions};
 pub(super) use skipped::{LostRecords, SkippedMessages};
 
-use super::consumer_offsets::tables;
 use super::contents::running::RunningBroker;
 use super::format::consume_queue::Unit;
 use super::format::message::{self, property_value};
@@ -23,8 +22,9 @@ use super::format::{layout, topics};
 use super::records::{self, Record};
 use super::release::Release;
 use super::startup::metadata::config;
+use crate::format::topics::TRANSACTION_QUEUE;
 use crate::ids;
-use decisions::TRANSACTION_QUEUE;
+use crate::startup::metadata::offset_table::TransactionCheckOffsets;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use storescope_bytes::decode::num::pos_of;
@@ -87,7 +87,7 @@ pub(crate) fn add_duplicate_delivery_findings(
     }
     let half_queue = running.offset_range(topics::HALF, TRANSACTION_QUEUE);
     if half_queue.max_offset > 0 {
-        let committed = read_transaction_check_offsets(original, release)?;
+        let committed = TransactionCheckOffsets::read(original, release.known)?;
         let pending = reader.undecided_half_messages(&committed)?;
         let duplicates = reader.find_duplicates(&pending)?;
         // The broker keeps the progress of its transaction checks with the committed offsets.
@@ -103,35 +103,6 @@ pub(super) fn are_delay_offsets_lost(outcome: &Outcome) -> bool {
     outcome
         .hazards()
         .any(|hazard| hazard.id == ids::HAZARD_DELIVERED_AGAIN)
-}
-
-/// The committed offsets of the transaction check, which consumes the half and op topics as a
-/// consumer group.
-struct TransactionCheckOffsets {
-    half: Option<i64>,
-    op: Option<i64>,
-}
-
-fn read_transaction_check_offsets(
-    store: &Store,
-    release: &Release,
-) -> Result<TransactionCheckOffsets, ReadError> {
-    let committed_offsets = config::load(store, release.known)?
-        .iter()
-        .find(|file| file.name == layout::CONSUMER_OFFSETS)
-        .map(|file| tables::parse_committed_offsets(&file.said))
-        .unwrap_or_default();
-    let offset_in = |topic: &str| {
-        let key = (topics::TRANSACTION_GROUP.to_owned(), topic.to_owned());
-        committed_offsets
-            .get(&key)?
-            .get(&TRANSACTION_QUEUE)
-            .copied()
-    };
-    Ok(TransactionCheckOffsets {
-        half: offset_in(topics::HALF),
-        op: offset_in(topics::OP),
-    })
 }
 
 /// Returns a finding that counts `duplicates` and points to the first, or `None` if there are none.

@@ -5,7 +5,7 @@
 
 use super::{
     DelayedOrHalfMessage, LAST_CHECK, NO_DUE_TIME, QueueReader, TRANSACTION_QUEUE,
-    read_transaction_check_offsets,
+    TransactionCheckOffsets,
 };
 use crate::analysis::losses::DETAILED_LOSSES;
 use crate::analysis::losses::loss_of_record;
@@ -149,7 +149,7 @@ impl SkippedMessages {
                 .unidentified_in(topics::OP, TRANSACTION_QUEUE)
                 .is_none()
             && lost.unidentified_in(topics::HALF, TRANSACTION_QUEUE) <= Some(0)
-            && let Some(next) = read_transaction_check_offsets(&started_on, release)?.half
+            && let Some(next) = TransactionCheckOffsets::read(&started_on, release.known)?.half
         {
             let last_write = running.last_write(&recovery.outcome)?.unwrap_or(0);
             let since = last_write.saturating_sub(MAX_HALF_AGE_MS);

@@ -1,12 +1,12 @@
 //! Lowers the committed offsets that point past the end of their queue. A group would otherwise
 //! skip every message that is stored before it reconnects.
 
-use crate::consumer_offsets::tables::parse_committed_offsets;
 use crate::format::{fastjson, layout};
 use crate::ids;
 use crate::release::SupportedRelease;
 use crate::startup::metadata::config;
 use crate::startup::metadata::config_in_rocksdb::has_metadata_database;
+use crate::startup::metadata::offset_table::parse_committed_offsets;
 use std::collections::HashMap;
 use storescope_bytes::store::{ReadError, Store};
 use storescope_model::edit::Edit;

@@ -7,6 +7,7 @@
 //! the transaction's op record or the end of the log.
 
 use super::DETAILED_LOSSES;
+use super::destroyed_decisions::DestroyedDecisions;
 use super::identity::{
     MessageForm, StagedKey, WaitingMessages, may_follow_staged_message, possible_original_topics,
 };
@@ -16,6 +17,9 @@ use crate::format::layout::QueueKey;
 use crate::format::message::{self, property_value};
 use crate::format::topics;
 use crate::records::{self, Record, RecordDetail, ScanItem};
+use crate::release::SupportedRelease;
+use crate::startup::metadata::config;
+use crate::startup::metadata::offset_table::TransactionCheckOffsets;
 use foldhash::fast::FixedState;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use storescope_bytes::store::{ReadError, Store};
@@ -30,7 +34,7 @@ pub(crate) fn count_intact_user_messages(
 ) -> Result<u64, ReadError> {
     let mut count = 0u64;
     let mut add = |loss: Loss| count = count.saturating_add(loss.is_user_message().into());
-    let mut classifier = LossClassifier::new(BTreeMap::new(), BTreeMap::new(), &mut add);
+    let mut classifier = LossClassifier::new(StagingProgress::default(), BTreeMap::new(), &mut add);
     records::scan_log_from(store, file_start, RecordDetail::Fields, &mut |item| {
         if let ScanItem::Record(record) = item
             && record.offset >= from
@@ -141,6 +145,24 @@ impl MessageIds {
     }
 }
 
+/// How far the broker has worked through its staging topics.
+#[derive(Default)]
+pub(super) struct StagingProgress {
+    /// For each queue of the schedule topic, the offset up to which it is delivered.
+    delivered: BTreeMap<i32, i64>,
+    /// The check passes a half message only once it is decided, given up or stored again.
+    checked: Option<i64>,
+}
+
+impl StagingProgress {
+    pub fn read(store: &Store, release: SupportedRelease) -> Result<Self, ReadError> {
+        Ok(Self {
+            delivered: config::read_delay_queue_offsets(store, release)?,
+            checked: TransactionCheckOffsets::read(store, release)?.half,
+        })
+    }
+}
+
 /// Classifies each lost record as a user message, broker bookkeeping or a rolled-back transaction,
 /// and passes it to a visitor.
 pub(super) struct LossClassifier<'v> {
@@ -153,8 +175,8 @@ pub(super) struct LossClassifier<'v> {
     decided: BTreeSet<i64>,
     /// The identities of the messages that were already reported as lost user messages.
     listed: MessageIds,
-    /// For each queue of the schedule topic, the offset up to which the broker has delivered it.
-    delivered: BTreeMap<i32, i64>,
+    progress: StagingProgress,
+    destroyed: DestroyedDecisions,
     /// The keys of the destroyed copies of timed messages, by log offset. The originals have them.
     destroyed_keys: BTreeMap<i64, MessageKeys>,
     /// True if a half message is lost that nobody needs any more, and so was not reported.
@@ -169,10 +191,8 @@ pub(super) struct LossClassifier<'v> {
 }
 
 impl<'v> LossClassifier<'v> {
-    /// Creates a classifier. `delivered` has the offset up to which each delay queue was delivered,
-    /// by queue id.
     pub fn new(
-        delivered: BTreeMap<i32, i64>,
+        progress: StagingProgress,
         destroyed_keys: BTreeMap<i64, MessageKeys>,
         visit: &'v mut dyn FnMut(Loss),
     ) -> Self {
@@ -181,7 +201,8 @@ impl<'v> LossClassifier<'v> {
             half_messages: BTreeMap::new(),
             decided: BTreeSet::new(),
             listed: MessageIds::default(),
-            delivered,
+            progress,
+            destroyed: DestroyedDecisions::default(),
             destroyed_keys,
             has_spent_half: false,
             reported: 0,
@@ -249,6 +270,9 @@ impl<'v> LossClassifier<'v> {
         if topics::is_deferred_delivery_topic(&loss.topic) {
             self.add_staged(loss, record);
         } else if topics::is_internal(&loss.topic) {
+            if let Some(start) = loss.damage_start.filter(|_| loss.topic == topics::OP) {
+                self.destroyed.add_op(start, &loss);
+            }
             self.emit(loss, LossKind::Internal);
         } else {
             let properties = record.map_or(&[][..], |record| record.properties);
@@ -272,13 +296,12 @@ impl<'v> LossClassifier<'v> {
             return;
         }
         let (Some(record), Some(form)) = (record, record.and_then(MessageForm::of)) else {
-            let kind = if self.has_left_staging_topic(&loss) {
-                LossKind::Internal
-            } else {
-                LossKind::User
+            let may_wait = loss.topic == topics::HALF && self.reported < DETAILED_LOSSES;
+            return match loss.damage_start {
+                _ if self.has_left_staging_topic(&loss) => self.emit(loss, LossKind::Internal),
+                Some(start) if may_wait => self.destroyed.add_half(start, loss),
+                _ => self.emit(loss, LossKind::User),
             };
-            self.emit(loss, kind);
-            return;
         };
         let is_half = loss.topic == topics::HALF;
         let pending = UserLoss::new(loss, Some(&form), Some(&real_topic), properties);
@@ -289,18 +312,21 @@ impl<'v> LossClassifier<'v> {
         }
     }
 
-    /// Returns true if the queue offset of a lost half or delayed message shows that the broker has
-    /// already decided or delivered it.
+    /// Returns true if the queue offset of a lost half or delayed message shows that a later record
+    /// has taken its place.
     fn has_left_staging_topic(&self, loss: &Loss) -> bool {
         let queue_offset = loss.slot.offset();
-        match loss.topic.as_str() {
-            topics::HALF => self.decided.contains(&queue_offset),
+        let passed = match loss.topic.as_str() {
+            topics::HALF if self.decided.contains(&queue_offset) => return true,
+            topics::HALF => self.progress.checked,
             topics::SCHEDULE => self
+                .progress
                 .delivered
                 .get(&loss.slot.queue_number())
-                .is_some_and(|delivered| queue_offset < *delivered),
-            _ => false,
-        }
+                .copied(),
+            _ => None,
+        };
+        passed.is_some_and(|passed| queue_offset < passed)
     }
 
     /// Reports the lost delayed, timer and half messages that have no later copy in the log. They
@@ -342,6 +368,13 @@ impl<'v> LossClassifier<'v> {
         }
         self.listed.recent.extend(lost.id);
         self.emit(lost.loss, LossKind::User);
+    }
+
+    /// Reports the destroyed half messages. Call this once all queues are scanned.
+    pub fn report_destroyed_halves(&mut self) {
+        for (half, kind) in std::mem::take(&mut self.destroyed).into_halves() {
+            self.emit(half, kind);
+        }
     }
 
     /// Reports the deferred retries, and then the `ranges` of user messages, which begin at the log

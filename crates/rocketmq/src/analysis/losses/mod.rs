@@ -15,6 +15,7 @@
 //! | `generations` | finds where the queues of a recreated topic begin again |
 //! | `recovered_log` | reads the recovered log |
 //! | `identity` | recognises the stored forms of one message |
+//! | `destroyed_decisions` | pairs destroyed half messages with their destroyed op records |
 //! | `kinds` | decides whether a lost record is a user message |
 //! | `truncated_copies` | finds the destroyed copy of a timed message, after the log's end |
 //! | `truncated_ranges` | counts truncated messages without a row for each |
@@ -25,7 +26,8 @@
 
 pub(crate) mod contradictions;
 mod corrupt_ranges;
-pub(crate) mod entry_index;
+mod destroyed_decisions;
+mod entry_index;
 pub(crate) mod file_names;
 pub(crate) mod flipped_bit;
 pub(crate) mod generations;
@@ -51,7 +53,6 @@ use crate::open::parts::{is_for_batch_queue, is_queue_unknown};
 use crate::options::Settings;
 use crate::outlived_queues::OutlivedQueues;
 use crate::records::{self, Record, RecordDetail, Run, ScanItem};
-use crate::startup::metadata::config;
 use crate::startup::queues::special_queues::RocksDbAndBatchQueues;
 use crate::startup::queues::unit_summary::SummarizedQueueFile;
 use crate::startup::record::dispatch_request::DispatchProperties;
@@ -225,7 +226,7 @@ pub(crate) fn scan_losses(
         unidentified_tail: Vec::new(),
         defects: QueueDefects::default(),
         classifier: LossClassifier::new(
-            config::read_delay_queue_offsets(normalized, settings.release)?,
+            kinds::StagingProgress::read(normalized, settings.release)?,
             memory.map_or_else(BTreeMap::new, |memory| memory.destroyed_deliveries.clone()),
             &mut report_loss,
         ),
@@ -244,6 +245,7 @@ pub(crate) fn scan_losses(
     (finder.classifier)
         .report_remaining_pending_losses(|loss, topic| copies.find(loss, topic, &mut queues))?;
     finder.scan_queues(&mut queues, data_end, memory)?;
+    finder.classifier.report_destroyed_halves();
     let ranges_start = finder.truncated.start();
     (finder.classifier).report_ranges(normalized, ranges_start, finder.truncated.into_losses())?;
     finder.defects.restarted = finder.former.restarted_queue_finding();

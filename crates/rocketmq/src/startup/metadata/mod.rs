@@ -10,6 +10,7 @@
 //! | `config_in_rocksdb` | Reads it from the databases of the first format. |
 //! | `config_types` | Checks that offsets and queue counts are numbers. |
 //! | [`config`] | Reads the files in `config/`. |
+//! | `offset_table` | Reads the committed offsets in them. |
 //! | [`membership`] | Reads the epochs and the identity of a node in controller mode. |
 
 pub mod config;
@@ -18,3 +19,4 @@ pub(crate) mod config_in_rocksdb;
 pub(crate) mod config_types;
 mod config_v2;
 pub mod membership;
+pub(crate) mod offset_table;
