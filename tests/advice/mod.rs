@@ -17,6 +17,8 @@ mod commands;
 #[cfg(unix)]
 mod crashed_replicas;
 #[cfg(unix)]
+mod destroyed_messages;
+#[cfg(unix)]
 mod fatal_errors;
 #[cfg(unix)]
 mod flipped_bits;

@@ -1,6 +1,6 @@
 //! Stores whose broker has already restarted after the damage, and taken traffic.
 
-use crate::support::incidents::{json, operation};
+use crate::support::incidents::{incident, json, operation, overwrite};
 use crate::support::scratch::{run, stdout};
 use crate::support::steps::{assert_says, run_printed_repair, screen};
 use std::fs;
@@ -69,6 +69,47 @@ fn a_group_that_has_passed_reused_offsets_goes_back_to_the_first() {
     assert!(
         by_time.contains("-g g_push -t Delay -s 1799413546456 -f false"),
         "{by_time}"
+    );
+}
+
+/// On a real broker, such a group never received the first new messages of each queue.
+#[test]
+fn a_group_also_goes_back_if_the_truncated_messages_are_all_overwritten() {
+    let store = incident("rocketmq-restarted-after-zeroed-page");
+    let findings = json(&store, "check");
+    let truncation = crate::input::settings::finding(&findings, "truncated-earlier").unwrap();
+    let end = truncation["facts"]["end"].as_u64().unwrap();
+    let log = store.store.join("commitlog/00000000000000000000");
+    overwrite(&log, end, &vec![0; 16 << 20]);
+    let advice = json(&store.with("--replicas 1"), "recover")["advice"].to_string();
+    assert!(advice.contains("move it back to the restart"), "{advice}");
+}
+
+/// Without a new leader epoch, a real client resumed at the end that the log had by then.
+#[test]
+fn a_kafka_group_that_may_have_skipped_new_records_goes_back_to_the_truncation() {
+    let store = incident("kafka-restarted-in-the-same-epoch").with("--replicas 1");
+    let advice = json(&store, "recover")["advice"].to_string();
+    for part in [
+        "--group ledger --topic payments:0 --reset-offsets --to-offset 540",
+        "what they sent to payments-0 between",
+    ] {
+        assert!(advice.contains(part), "{advice}");
+    }
+    assert!(stdout(&store.run("check --json")).contains("k-position-passed"));
+}
+
+/// On a real 3.9.2 node, a current client skipped the records that were sent before it connected.
+#[test]
+fn a_group_past_a_truncation_is_set_back_if_the_node_keeps_its_leader_epoch() {
+    let store = incident("kafka-restarted-in-the-same-epoch").with("--replicas 1");
+    let segment = store.store.join("orders-0/00000000000000000000.log");
+    let file = fs::File::options().write(true).open(segment).unwrap();
+    file.set_len(100_000).unwrap();
+    let advice = json(&store, "recover")["advice"].to_string();
+    assert!(
+        advice.contains("--group billing --topic orders:0"),
+        "{advice}"
     );
 }
 

@@ -94,8 +94,13 @@ impl Combination<'_> {
         let past = past.into_iter().flat_map(|plan| &plan.history);
         let past = past.filter(|finding| finding.is_serious());
         for finding in past.clone() {
-            if position_of(outcome, &self.problems, finding).is_none() {
-                attach(outcome, &mut self.problems, finding);
+            let known = position_of(outcome, &self.problems, finding);
+            let index = known.unwrap_or_else(|| attach(outcome, &mut self.problems, finding));
+            if let Some(problem) = self.problems.get_mut(index)
+                && finding.is(FindingRole::SetsOffsets)
+            {
+                let finding = finding.clone();
+                give(problem, Remedy::ByHand { finding });
             }
         }
         let mut by_log = BTreeMap::<_, Vec<_>>::new();

@@ -30,6 +30,9 @@ pub(super) fn unite(problems: &mut Vec<Problem>) {
         if trace.findings.contains(&main) {
             whole.places.splice(0..0, trace.places.iter().cloned());
         }
+        if whole.cause.kind == CauseKind::RejectedRecord {
+            whole.cause.kind = CauseKind::Remains;
+        }
         whole.absorb(trace);
         whole.findings.sort_by_key(|finding| *finding != main);
         whole

@@ -91,7 +91,7 @@ pub(super) fn assess_impact(
     let of_known_topics =
         (scan.known_topics).into_findings(offsets.findings.iter().chain(&scan.hidden_remote));
     let findings = (reported.chain(of_retention).cloned())
-        .map(|finding| warn_of_unexplained_commit(finding, outcome))
+        .map(|finding| warn_of_undetected_truncation(finding, outcome, loaded))
         .chain(cost_of_downtime)
         .chain(scan.hidden_remote)
         .chain(of_known_topics)
@@ -133,14 +133,18 @@ pub(super) fn assess_impact(
 }
 
 /// Turns the note about a committed offset past the end of its log into a warning, unless recovery
-/// truncates that very log.
-fn warn_of_unexplained_commit(mut finding: Finding, outcome: &Outcome) -> Finding {
+/// truncates that very log, and a new leader epoch shows that to the clients.
+fn warn_of_undetected_truncation(
+    mut finding: Finding,
+    outcome: &Outcome,
+    loaded: &LoadedBroker,
+) -> Finding {
     let folder = finding.place.as_ref().map(|place| place.file.as_str());
     let is_truncated =
         |log: &PartitionFate| Some(log.name.as_str()) == folder && log.cut_bytes() > 0;
     if finding.id == ids::K_POSITION_CUT_BACK
         && !finding.history
-        && !outcome.partitions.iter().any(is_truncated)
+        && (loaded.keeps_leader_epochs || !outcome.partitions.iter().any(is_truncated))
     {
         finding.severity = Severity::Warning;
     }

@@ -63,9 +63,7 @@ impl StartupImpactAnalyzer for KafkaAdvisor {
         let recovered_store = stage.after.to_store();
         let fates = recovery.outcome.partitions.iter();
         let lacking_tails: BTreeSet<&str> = fates
-            .filter(|fate| {
-                fate.log_end.after < fate.high_watermark.before.max(fate.recovery_point.before)
-            })
+            .filter(|fate| fate.log_end.after < fate.checkpointed_end())
             .map(|fate| fate.name.as_str())
             .collect();
         // Only user topics can be unaffected. Internal topics hold the committed offsets and

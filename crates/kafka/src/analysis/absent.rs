@@ -312,7 +312,7 @@ impl<'a> LogFolder<'a> {
     fn witness_of_longer_log(&self) -> Option<Absence> {
         let log = self.log;
         let end = log.log_end.before?.max(self.newest_metadata_snapshot_end());
-        let checkpointed = log.high_watermark.before.max(log.recovery_point.before);
+        let checkpointed = log.checkpointed_end();
         if log.cut_bytes() > 0 || checkpointed > Some(end) {
             return None;
         }

@@ -16,7 +16,7 @@ use crate::history::History;
 use crate::open::cluster_image::ClusterImage;
 use crate::open::replicas::NodeReplicationState;
 use crate::options::Settings;
-use crate::release::ReleaseBehavior;
+use crate::release::{ReleaseBehavior, SupportedRelease};
 use crate::startup::batches::{BatchReader, LocatedBatchHeader, exception_for_record_error};
 use crate::startup::load_log::PartitionLog;
 use crate::startup::parallel_crc::{BatchScanner, VerifiedBatches, is_compressed};
@@ -189,6 +189,9 @@ pub(crate) struct LoadedBroker {
     /// True if another controller can resend any metadata that this node truncates. See
     /// [`NodeReplicationState::has_other_controllers`].
     pub has_other_controllers: bool,
+    /// True if the startup begins no new leader epoch, from which clients would detect a
+    /// truncation. Before 4.0, nothing fences a node that is its own controller.
+    pub keeps_leader_epochs: bool,
     /// True if this node is the only controller, and starts without any of its topics.
     pub has_lost_metadata: bool,
     /// The number of destroyed metadata records that a repair has replaced with placeholders.
@@ -263,6 +266,8 @@ impl LoadedBroker {
             policy: broker.policy,
             rules: broker.rules.with_all_rules_enabled(),
             has_other_controllers: replicas.has_other_controllers,
+            keeps_leader_epochs: replicas.is_single_node()
+                && broker.policy.release < SupportedRelease::R4_0_2,
             has_lost_metadata: false,
             replaced_metadata: image.map_or(0, |image| image.replaced_records),
             history,

@@ -12,7 +12,7 @@ use crate::format::layout::{self, DirSuffix};
 use crate::ids;
 use crate::release::GroupCoordinatorBehavior;
 use std::collections::{BTreeMap, BTreeSet};
-use storescope_bytes::decode::num::long_len;
+use storescope_bytes::decode::num::{long_len, pos_of};
 use storescope_bytes::store::{ReadError, StorePath};
 use storescope_model::contents::consumer_offsets::GroupProgress;
 use storescope_model::facts;
@@ -115,6 +115,26 @@ fn report_rewound_commits(
             .about(Scope::group(group))
             .affecting(totals.messages)
             .add(ids::K_COMMITS_CUT, Severity::Warning, location, facts);
+    }
+}
+
+/// Reports the groups whose latest commits may have been in the destroyed end of `dir`. Each may
+/// have consumed any part of its lag.
+pub(super) fn report_torn_commits(
+    findings: &mut FindingCollector,
+    dir: &StorePath,
+    rows: &[GroupProgress],
+) {
+    let lag = |row: &GroupProgress| row.diff.map(pos_of).filter(|lag| *lag > 0);
+    for (group, totals) in totals_by_group(rows, lag) {
+        let facts = facts! { group = Fact::group(group), path = dir, n = totals.messages };
+        let location = Location::whole(dir, 0);
+        findings.about(Scope::group(group)).add(
+            ids::K_COMMITS_TORN,
+            Severity::Warning,
+            location,
+            facts,
+        );
     }
 }
 

@@ -7,6 +7,7 @@
 //! | `load` | reads `__consumer_offsets`, as the broker does and past damage |
 //! | `reasons` | the ids of the explanations of where a group resumes |
 //! | `resume` | what a group receives next |
+//! | `rewritten` | finds the offsets that were assigned again after a commit |
 //! | `share_groups` | where share groups resume |
 //! | `incidents` | findings about committed offsets |
 //!
@@ -17,6 +18,7 @@ mod incidents;
 mod load;
 mod reasons;
 mod resume;
+pub(crate) mod rewritten;
 mod share_groups;
 
 use super::analysis::consumer::{
@@ -234,7 +236,7 @@ struct ConsumerOffsetAnalysis<'s> {
     /// The retention time of committed offsets, in milliseconds.
     retention_ms: i64,
     /// The partitions that startup truncates.
-    truncated_partitions: BTreeSet<&'s str>,
+    truncated_partitions: BTreeMap<&'s str, &'s PartitionFate>,
     /// The commits that expire and have not been reported yet, each with its group.
     expiring: Vec<(String, resume::ExpiryCost)>,
     findings: FindingCollector,
@@ -282,7 +284,7 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
             retention_ms: loaded_broker
                 .settings
                 .offsets_retention_ms(&loaded_broker.policy),
-            truncated_partitions: truncated.map(|fate| fate.name.as_str()).collect(),
+            truncated_partitions: truncated.map(|fate| (fate.name.as_str(), fate)).collect(),
             expiring: Vec::new(),
             findings,
         }
@@ -342,6 +344,10 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
                 &std::mem::take(&mut self.expiring),
                 &self.active_groups,
             );
+            let truncated = self.truncated_partitions.get(log.dir.as_str());
+            if truncated.is_some_and(|fate| fate.cut_readable.bytes == 0) {
+                incidents::report_torn_commits(&mut self.findings, &log.dir, &partition_rows);
+            }
             incidents::report_out_of_range_commits(&mut self.findings, &partition_rows, &deleted);
             rows.extend(partition_rows);
         }
@@ -359,7 +365,7 @@ impl<'s> ConsumerOffsetAnalysis<'s> {
         let (state, failure) = load::load_as_coordinator(&mut self.broker, log)?;
         // The input is replayed only to find the commits that a failed load or a truncation loses.
         let may_lose_commits =
-            failure.is_some() || self.truncated_partitions.contains(log.dir.as_str());
+            failure.is_some() || self.truncated_partitions.contains_key(log.dir.as_str());
         let input_state = if may_lose_commits {
             load::replay_intact_batches(self.broker.store, &log.dir, behavior)?
         } else {

@@ -6,6 +6,7 @@
 
 use super::coordinator::OffsetCommit;
 use super::reasons;
+use super::rewritten::first_rewritten_offset;
 use crate::analysis::consumer::{
     ServedPartition, batch_timestamp_at_offset, first_delivered_offset,
 };
@@ -40,8 +41,8 @@ pub(super) fn resume_point(
 }
 
 /// Returns the first offset that a group cannot have received, if the log has lost records that
-/// precede its `commit`. A log is truncated or created again only between two leader epochs, so
-/// that offset begins the first epoch that is newer than the commit.
+/// precede its `commit`. That offset begins the first leader epoch that is newer than the commit.
+/// If the broker has kept its epoch, only the times of the records show it.
 fn first_unread_offset(
     broker: &mut StartupContext<'_>,
     log: &mut ServedPartition,
@@ -57,7 +58,10 @@ fn first_unread_offset(
         }
         first = start;
     }
-    Ok(first)
+    let rewritten = first_rewritten_offset(log.start..first, commit.committed_at, |offset| {
+        batch_timestamp_at_offset(broker, log, offset)
+    })?;
+    Ok(rewritten.unwrap_or(first))
 }
 
 fn next_delivery(

@@ -8,6 +8,7 @@
 //! A single 3.x node keeps its epoch after a crash. There the evidence is a group whose committed
 //! offset went back, while the record that it had consumed last is newer than that commit.
 
+use crate::consumer_offsets::rewritten::{CLOCK_SKEW_MS, first_rewritten_offset};
 use crate::contents::segment_log::SegmentLookup;
 use crate::contents::walk::{
     SegmentItem, decode_batch_records, list_segment_files, none_if_thrown, requested_release,
@@ -23,6 +24,7 @@ use crate::startup::batches::BatchReader;
 use crate::survey::offset_evidence::scan_offsets;
 use crate::survey::segments::InputSegment;
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 use storescope_bytes::decode::num::pos_of;
 use storescope_bytes::store::{ReadError, Store, StorePath};
 use storescope_model::broker::RecoveryOptions;
@@ -32,15 +34,21 @@ use storescope_model::history::MAX_LISTED;
 use storescope_model::replay::trace::StoreSnapshotPoint;
 use storescope_model::{Fact, Finding, Location, Scope, Severity};
 
-/// Record timestamps come from the producer's clock, which may be ahead of the broker's by this
-/// much.
-const CLOCK_SKEW_MS: i64 = 5000;
 /// The number of newest leader epochs whose start time is looked up. It is limited because each
 /// lookup reads the log.
 const MAX_DATED_EPOCHS: usize = 4;
 
-/// Maps a truncation offset and a group to that group's highest commit past the truncation.
-type CommitsPastTruncation = BTreeMap<(i64, String), CommittedOffset>;
+/// Maps a truncation offset and a group to what the group's commits show.
+type CommitsPastTruncation = BTreeMap<(i64, String), CommitPastTruncation>;
+
+#[derive(Clone, Copy, Default)]
+struct CommitPastTruncation {
+    /// The group's highest commit of truncated records.
+    highest: CommittedOffset,
+    /// True if the group has read the new records from the first. Its client has detected the
+    /// truncation from the leader epoch, or a later commit was not past the truncation.
+    has_gone_back: bool,
+}
 
 /// A committed offset, with the time of its commit.
 #[derive(Clone, Copy, Default)]
@@ -80,13 +88,12 @@ pub(super) fn earlier_truncation_findings(
     }
     // Each kind has its own limit, because the kinds that occur decide the advice.
     findings.truncate(MAX_LISTED);
-    let reused = reused_offset_findings(store, options, &epochs)?;
-    findings.extend(reused.into_iter().take(MAX_LISTED));
+    findings.extend(reused_offset_findings(store, options, &epochs)?);
     Ok(findings)
 }
 
 /// Reports each partition in which a group committed an offset that was later truncated and
-/// assigned again. The module's documentation describes the evidence.
+/// assigned again, and each group that may have skipped the new records.
 fn reused_offset_findings(
     store: &Store,
     options: &RecoveryOptions,
@@ -107,11 +114,31 @@ fn reused_offset_findings(
         };
         search.add_commit(commit, partition_epochs)
     })?;
-    Ok(search
-        .evidence
-        .into_iter()
-        .filter_map(|(partition, commits)| truncation_finding(&partition, commits))
-        .collect())
+    let (mut truncations, mut skips) = (Vec::new(), Vec::new());
+    for (partition, commits) in &search.evidence {
+        let batches = &mut BatchTimestampLookup::new(store, &mut search.logs, partition);
+        truncations.extend(truncation_finding(batches, commits)?);
+        for ((end, group), past) in commits.iter().filter(|(_, past)| !past.has_gone_back) {
+            let latest = search
+                .previous_commits
+                .get(&(partition.clone(), group.clone()));
+            let latest = latest.map_or(*end, |commit| commit.offset);
+            // An offset past the end of the log has a finding of its own.
+            if batches
+                .timestamp_at_offset(latest.saturating_sub(1))?
+                .is_some()
+            {
+                skips.extend(skip_finding(
+                    partition,
+                    group,
+                    *end..latest,
+                    past.highest.offset,
+                ));
+            }
+        }
+    }
+    truncations.truncate(MAX_LISTED);
+    Ok([truncations, skips].concat())
 }
 
 /// Collects evidence of truncations from offset commits, which are added in log order.
@@ -145,12 +172,32 @@ impl TruncationSearch<'_> {
             time_ms: commit.time_ms,
         };
         let previous = self.previous_commits.insert(key, current);
+        self.look_for_truncation(&commit, current, previous, epochs)?;
+        let known = self
+            .evidence
+            .get_mut(&commit.partition)
+            .into_iter()
+            .flatten();
+        for ((end, group), past) in known {
+            past.has_gone_back |= offset <= *end && *group == commit.group;
+        }
+        Ok(())
+    }
+
+    fn look_for_truncation(
+        &mut self,
+        commit: &GroupOffsetCommit,
+        current: CommittedOffset,
+        previous: Option<CommittedOffset>,
+        epochs: &LeaderEpochs,
+    ) -> Result<(), ReadError> {
+        let offset = current.offset;
         if epochs.has_several() {
             // A commit past the end of the epoch that it consumed refers to truncated records.
-            if let Some(end) = self.end_of_consumed_epoch(&commit, epochs)?
+            if let Some(end) = self.end_of_consumed_epoch(commit, epochs)?
                 && end < offset
             {
-                self.add_evidence(commit, end, current);
+                self.add_evidence(commit, end, current).has_gone_back = commit.leader_epoch >= 0;
             }
             return Ok(());
         }
@@ -171,24 +218,11 @@ impl TruncationSearch<'_> {
         commit: CommittedOffset,
         partition: &str,
     ) -> Result<Option<i64>, ReadError> {
-        let committed = commit.offset;
         let mut batches = BatchTimestampLookup::new(self.store, &mut self.logs, partition);
-        let is_newer = |time: i64| time > commit.time_ms.saturating_add(CLOCK_SKEW_MS);
-        let (mut low, mut high) = (batches.bases.first().copied().unwrap_or(0), committed);
-        while low < high {
-            let middle = low.midpoint(high);
-            // Treat an offset past the end of the log as newer than the commit, so that the binary
-            // search moves to lower offsets.
-            if batches.timestamp_at_offset(middle)?.is_none_or(is_newer) {
-                high = middle;
-            } else {
-                low = middle.saturating_add(1);
-            }
-        }
-        Ok(
-            (low < committed && batches.timestamp_at_offset(low)?.is_some_and(is_newer))
-                .then_some(low),
-        )
+        let consumed = batches.bases.first().copied().unwrap_or(0)..commit.offset;
+        first_rewritten_offset(consumed, commit.time_ms, |at| {
+            batches.timestamp_at_offset(at)
+        })
     }
 
     /// Returns the end offset of the leader epoch in which the group consumed, if it has ended. If
@@ -213,39 +247,75 @@ impl TruncationSearch<'_> {
     }
 
     /// Records that the group of `commit` had `committed` past a truncation at `end`.
-    fn add_evidence(&mut self, commit: GroupOffsetCommit, end: i64, committed: CommittedOffset) {
-        let commits = self.evidence.entry(commit.partition).or_default();
-        let highest = commits.entry((end, commit.group)).or_default();
-        if committed.offset > highest.offset {
-            *highest = committed;
+    fn add_evidence(
+        &mut self,
+        commit: &GroupOffsetCommit,
+        end: i64,
+        committed: CommittedOffset,
+    ) -> &mut CommitPastTruncation {
+        let commits = self.evidence.entry(commit.partition.clone()).or_default();
+        let past = commits.entry((end, commit.group.clone())).or_default();
+        if committed.offset > past.highest.offset {
+            past.highest = committed;
         }
+        past
     }
 }
 
 /// Reports the partition's truncation at the highest offset, with the highest commit past it.
-fn truncation_finding(partition: &str, commits: CommitsPastTruncation) -> Option<Finding> {
-    let ((end, group), committed) = commits
-        .into_iter()
-        .max_by_key(|((end, _), committed)| (*end, committed.offset))?;
-    let dir = StorePath::new(partition);
-    let facts = facts! {
+fn truncation_finding(
+    batches: &mut BatchTimestampLookup<'_, '_>,
+    commits: &CommitsPastTruncation,
+) -> Result<Option<Finding>, ReadError> {
+    let highest = commits
+        .iter()
+        .map(|((end, group), past)| (*end, group, past.highest));
+    let Some((end, group, committed)) = highest.max_by_key(|(end, _, it)| (*end, it.offset)) else {
+        return Ok(None);
+    };
+    let dir = batches.dir.clone();
+    let mut facts = facts! {
         path = &dir,
         offset = end,
         last = committed.offset.saturating_sub(1),
         records = pos_of(committed.offset.saturating_sub(end)),
-        group = Fact::group(&group),
+        group = Fact::group(group),
         time = committed.time_ms,
     };
-    let location = Location::whole(&dir, 0);
+    let since = batches.timestamp_at_offset(end.saturating_sub(1))?;
+    let period = since.zip(batches.timestamp_at_offset(end)?);
+    if let Some((since, restarted)) = period.filter(|(since, until)| (0..*until).contains(since)) {
+        facts.extend(facts! { since = since, restarted = restarted });
+    }
+    let location = Some(Location::whole(&dir, 0));
+    let finding = Finding::new(ids::K_TRUNCATED_EARLIER, Severity::Warning, location, facts);
+    Ok(Some(
+        finding
+            .about(Scope::partition(&dir))
+            .about(Scope::group(group)),
+    ))
+}
+
+/// Reports a group that has committed the `new` offsets since a truncation, and may have begun to
+/// read them only at its `former` offset, or at the end that the log had by then.
+fn skip_finding(partition: &str, group: &str, new: Range<i64>, former: i64) -> Option<Finding> {
+    let name = layout::parse_dir_name(partition, &[]).filter(|_| !new.is_empty())?;
+    let dir = StorePath::new(partition);
+    let facts = facts! {
+        group = Fact::group(group),
+        path = &dir,
+        topic = Fact::topic(&*name.topic),
+        partition = name.partition,
+        end = new.start,
+        n = new.end.min(former).abs_diff(new.start),
+        again = new.end.abs_diff(new.start),
+    };
+    let location = Some(Location::whole(&dir, 0));
+    let finding = Finding::new(ids::K_POSITION_PASSED, Severity::Warning, location, facts);
     Some(
-        Finding::new(
-            ids::K_TRUNCATED_EARLIER,
-            Severity::Warning,
-            Some(location),
-            facts,
-        )
-        .about(Scope::partition(&dir))
-        .about(Scope::group(group)),
+        finding
+            .about(Scope::partition(&dir))
+            .about(Scope::group(group)),
     )
 }
 

@@ -57,6 +57,10 @@ pub struct RecoveryOptions {
     /// True if every replica has the same log as this node, so that a follower fetches nothing.
     #[serde(skip)]
     pub has_equal_replicas: bool,
+    /// The times of the restarts to which the steps for an earlier stop have already moved the
+    /// groups back.
+    #[serde(skip)]
+    pub replayed_restarts: Vec<i64>,
     /// How full the broker's own disk is, in percent. It replaces the usage of the disk that holds
     /// the files, which for a copy is another one.
     #[serde(default, skip_serializing_if = "Option::is_none")]

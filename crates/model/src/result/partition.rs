@@ -104,6 +104,11 @@ impl PartitionFate {
         Some(reason.unwrap_or(cut))
     }
 
+    /// Returns the offset that the log had reached according to the checkpoint files.
+    pub fn checkpointed_end(&self) -> Option<i64> {
+        self.high_watermark.before.max(self.recovery_point.before)
+    }
+
     /// Returns the number of truncated bytes, excluding preallocated zeros.
     pub fn cut_bytes(&self) -> u64 {
         self.cut_readable

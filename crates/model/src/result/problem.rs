@@ -69,6 +69,8 @@ pub enum CauseKind {
     ReadError,
     /// Recovery rejects a record, and truncates the log there.
     RejectedRecord,
+    /// Recovery rejects what an earlier truncation has left. The first finding describes that one.
+    Remains,
     /// Recovery truncates a log although it rejects no record.
     Truncation,
     TruncatedMetadata,
@@ -197,22 +199,14 @@ impl Problem {
     /// Returns the kind of cause: the damage, or else the id of a finding or of a rule.
     pub fn id(&self) -> &str {
         let named = match self.cause.kind {
-            CauseKind::Finding => self.findings.first().map(|finding| &finding.id),
+            CauseKind::Finding | CauseKind::Remains => {
+                self.findings.first().map(|finding| &finding.id)
+            }
             CauseKind::Failure => self.cause.rule.as_ref(),
-            _ => self
-                .earlier_truncation_with_remains()
-                .map(|finding| &finding.id),
+            _ => None,
         };
         let damage = self.cause.damage.map(DamageKind::as_str);
         (named.map(String::as_str).or(damage)).unwrap_or(self.cause.kind.as_str())
-    }
-
-    /// Returns the earlier truncation whose remains recovery rejects, if that is this problem.
-    #[doc(hidden)]
-    pub fn earlier_truncation_with_remains(&self) -> Option<&Finding> {
-        let first = self.findings.first()?;
-        (self.cause.kind == CauseKind::RejectedRecord && first.is(FindingRole::EarlierTruncation))
-            .then_some(first)
     }
 
     /// Returns where the cause is. A problem of the host or of the settings has no place.
@@ -321,6 +315,7 @@ impl CauseKind {
         matches!(
             self,
             Self::RejectedRecord
+                | Self::Remains
                 | Self::Truncation
                 | Self::TruncatedMetadata
                 | Self::ReplacedSegment
@@ -332,6 +327,7 @@ impl CauseKind {
         matches!(
             self,
             Self::RejectedRecord
+                | Self::Remains
                 | Self::TruncatedMetadata
                 | Self::LaterDamage
                 | Self::UndetectedDamage
@@ -359,7 +355,7 @@ impl CauseKind {
             Self::Failure => "failed-startup",
             Self::ReadError => "read-error",
             Self::RejectedRecord | Self::LaterDamage | Self::UndetectedDamage => "damaged-record",
-            Self::Truncation => "truncation",
+            Self::Remains | Self::Truncation => "truncation",
             Self::TruncatedMetadata => "damaged-metadata",
             Self::ReplacedSegment => "interrupted-compaction",
             Self::MissingFile | Self::MissingLastFile | Self::MissingFirstFile => "missing-file",

@@ -8,7 +8,7 @@
 use super::admin_commands::resets_offsets_on_server;
 use crate::contents::inspect::settings_of;
 use crate::contents::running::RunningBroker;
-use crate::earlier_truncation::EarlierLogTruncation;
+use crate::earlier_truncation::ReusedLog;
 use crate::ids;
 use crate::options::file::resolve_effective_settings;
 use crate::release::Release;
@@ -41,7 +41,9 @@ pub(crate) fn find_passed_messages(
     let Some(running) = running.filter(|_| !offsets.groups.is_empty()) else {
         return Ok(());
     };
-    let Some(truncation) = EarlierLogTruncation::find(startup.found)? else {
+    let replayed = &startup.asked.replayed_restarts;
+    let truncation = ReusedLog::find(startup.found, &startup.started.outcome.findings)?;
+    let Some(truncation) = truncation.filter(|it| !replayed.contains(&it.restart_ms)) else {
         return Ok(());
     };
     let mut by_group = BTreeMap::<_, Vec<_>>::new();
@@ -108,26 +110,25 @@ impl<'r> PassedQueue<'r> {
     fn find(
         row: &'r GroupProgress,
         running: RunningBroker<'_>,
-        truncation: &EarlierLogTruncation,
+        truncation: &ReusedLog,
     ) -> Result<Option<Self>, ReadError> {
         let queue = running.offset_range(&row.topic, row.queue_id);
         let committed = row
             .consumer_offset
             .filter(|offset| *offset <= queue.max_offset);
-        let Some((reused, committed)) =
-            (truncation.reused_offsets(&row.topic, row.queue_id)).zip(committed)
+        let Some(((highest_start, count), committed)) =
+            (truncation.limits(&row.topic, row.queue_id)).zip(committed)
         else {
             return Ok(None);
         };
         // Rebuilding a queue can move a message to a lower offset than the one that it stores.
         let first = running.first_offset_where(
-            (queue.min_offset, *reused.start().min(&queue.max_offset)),
+            (queue.min_offset, highest_start.min(queue.max_offset)),
             |offset| {
                 let entry = running.unit(&row.topic, row.queue_id, offset)?;
                 Ok(entry.is_some_and(|entry| entry.offset >= truncation.offset))
             },
         )?;
-        let count = reused.end().abs_diff(*reused.start()).saturating_add(1);
         Ok((first < committed).then(|| Self {
             row,
             repeated: first..committed,

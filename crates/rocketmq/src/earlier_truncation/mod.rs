@@ -1,10 +1,12 @@
 //! Finds the traces that an earlier startup has left when it truncated the commit log.
 
 mod logged;
+mod reused;
 mod stale_entries;
 mod survivors;
 
 pub(super) use logged::logged_truncations;
+pub(super) use reused::ReusedLog;
 pub(super) use survivors::EarlierLogTruncation;
 
 use storescope_bytes::store::{ReadError, Store};

@@ -15,7 +15,7 @@ use crate::startup::queues::unit_summary::SummarizedQueueFile;
 use std::collections::{BTreeMap, VecDeque};
 use storescope_bytes::decode::Cursor;
 use storescope_bytes::decode::num::{java_div, long_of, u64_of, usize_of};
-use storescope_bytes::store::{ReadError, ReadWindow, Store, StorePath};
+use storescope_bytes::store::{ReadError, ReadWindow, ResultsByFiles, Store, StorePath};
 use storescope_model::facts;
 use storescope_model::{Fact, Finding, Location, Scope, Severity};
 
@@ -67,6 +67,18 @@ pub(super) fn stale_entries_after_truncation(
 /// Infers an earlier log truncation from leftover queue entries, for a log in which new messages
 /// have overwritten all truncated records.
 pub(super) fn infer_truncation(store: &Store) -> Result<Vec<Finding>, ReadError> {
+    let known = store.memo.get::<ResultsByFiles<(), Inferred>>();
+    let files = store.files().map(|(_, file)| file);
+    let search = || search_queues(store).map(Inferred);
+    Ok(known
+        .get_or_compute(&StorePath::new(""), (), files, search)?
+        .0
+        .clone())
+}
+
+struct Inferred(Vec<Finding>);
+
+fn search_queues(store: &Store) -> Result<Vec<Finding>, ReadError> {
     let files = queue_files(store);
     let mut suspects = find_suspect_entries(store, &files)?;
     suspects.sort_by_key(|entry| entry.log_offset);

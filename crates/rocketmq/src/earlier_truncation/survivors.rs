@@ -200,11 +200,9 @@ impl EarlierLogTruncation {
         let intact = count_intact_user_messages(store, self.file_start, self.survivors_from)?;
         let mut overwritten = 0i64;
         let mut reused = Vec::new();
-        for (topic, queues) in &self.queues.0 {
+        let topics = self.queues.0.iter();
+        for (topic, queues) in topics.filter(|(topic, _)| topics::is_producers_topic(topic)) {
             let topic = message::decode_text(topic);
-            if topics::is_internal(&topic) || topics::is_retry_or_dead_letter(&topic) {
-                continue;
-            }
             for (id, queue) in queues {
                 overwritten = overwritten.saturating_add(queue.overwritten_count().unwrap_or(0));
                 if let Some(offsets) = queue.reused_offsets() {

@@ -123,9 +123,7 @@ impl<'p> PartitionLog<'p> {
 
     /// Returns how far a last segment reaches at least, if it has data that recovery never reads.
     fn least_end(&self, base_offset: i64) -> i64 {
-        let stored = self
-            .fate
-            .and_then(|fate| fate.high_watermark.before.max(fate.recovery_point.before));
+        let stored = self.fate.and_then(PartitionFate::checkpointed_end);
         stored.unwrap_or(0).max(base_offset.saturating_add(1))
     }
 
@@ -220,7 +218,7 @@ impl<'p> PartitionLog<'p> {
         // A folder that is marked for deletion shares the checkpoints of its successor.
         let fate = (self.fate).filter(|it| it.verdict != PartitionVerdict::ToDelete)?;
         let end = self.log_end_offset()?;
-        let stored = fate.high_watermark.before.max(fate.recovery_point.before)?;
+        let stored = fate.checkpointed_end()?;
         (end < stored).then(|| PaintedRange::new(end, stored, DESTROYED))
     }
 

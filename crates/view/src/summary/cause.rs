@@ -21,9 +21,10 @@ pub(super) fn describe_cause(context: &SummaryContext<'_>, problem: &Problem) ->
     let cause = &problem.cause;
     let text = |key| context.sentence(key, &cause.facts);
     let sentence = match cause.kind {
-        _ if let Some(earlier) = problem.earlier_truncation_with_remains() => {
-            describe_finding(context, &[FindingText::Statement], earlier, problem)
-                .then(text(keys::CAUSE_TRUNCATES_REMAINS))
+        CauseKind::Remains => {
+            let describe = |it| describe_finding(context, &[FindingText::Statement], it, problem);
+            let earlier = problem.findings.first().map(describe).unwrap_or_default();
+            earlier.then(text(keys::CAUSE_TRUNCATES_REMAINS))
         }
         CauseKind::Finding => return describe_own_finding(context, problem),
         CauseKind::Failure => describe_failure(context, cause),
