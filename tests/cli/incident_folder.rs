@@ -112,6 +112,34 @@ fn the_report_follows_the_journal_and_names_no_topic_unless_asked() {
     assert!(!read(&folder, "report.html").contains("Orders"));
 }
 
+/// The remains of the truncation are still on disk when the broker stops again.
+#[test]
+fn the_next_stop_neither_resets_the_groups_nor_sends_the_messages_again() {
+    let store = restarted();
+    let shell = |command: &str| {
+        let line = format!(
+            "storescope {command} {} {}",
+            store.store.display(),
+            store.options.join(" ")
+        );
+        stdout(&run_in_shell(&line, store.folder.path())).to_owned()
+    };
+    shell("report --incident incident");
+    let first = store.folder.path().join("incident");
+    fs::write(store.store.join("lock"), "lock again").unwrap();
+    assert!(shell("recover").contains("resetOffsetByTime"));
+
+    fs::write(first.join("resend.jsonl.journal"), "").unwrap();
+    assert!(!shell("recover").contains("move it back"));
+    let steps = shell("report --incident incident-2");
+    assert!(steps.contains("incident/resend.jsonl"), "{steps}");
+    assert!(!read(&first, "resend.jsonl").is_empty());
+    assert_eq!(
+        read(&first.with_file_name("incident-2"), "resend.jsonl"),
+        ""
+    );
+}
+
 #[test]
 fn a_later_repair_keeps_the_lists_and_marks_what_it_saves() {
     let store = zeroed_page();

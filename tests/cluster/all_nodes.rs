@@ -155,13 +155,10 @@ fn dledger_exports_what_follows_damage_that_every_node_has() {
         let file = format!("{node}/store/dledger-{node}/data/00000000000000262144");
         overwrite(&cluster.path(&file), 4096, &[0; 4096]);
     }
-    cluster.expect(REPAIR, 1);
+    cluster.expect(&format!("{REPAIR} --incident incident"), 1);
     cluster.assert_equal_logs();
-    assert!(
-        cluster.exported("undo").len() > 300,
-        "{}",
-        cluster.exported("undo").len()
-    );
+    let exported = cluster.exported("incident").len();
+    assert!(exported > 300, "{exported}");
 }
 
 #[test]

@@ -16,6 +16,8 @@ mod gone;
 #[cfg(unix)]
 mod identity;
 #[cfg(unix)]
+mod incident_folder;
+#[cfg(unix)]
 mod quorum;
 #[cfg(unix)]
 mod replicas;

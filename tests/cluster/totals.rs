@@ -38,8 +38,8 @@ fn exported_messages_are_not_counted_as_saved() {
         said.contains("exports up to 1") && !said.contains("saves 1"),
         "{said}"
     );
-    cluster.expect(REPAIR, 1);
-    assert_eq!(cluster.exported("undo").len(), 109);
+    cluster.expect(&format!("{REPAIR} --incident incident"), 1);
+    assert_eq!(cluster.exported("incident").len(), 109);
 }
 
 /// Three nodes each see some of the group's partitions.

@@ -467,8 +467,10 @@ fn a_wiped_controller_gets_the_newest_copy_of_a_broker() {
     host.0.nodes = ["data", "old", "ctl"].map(str::to_owned).into();
     let before = files_below(&host.0.path(""));
     assert_eq!(host.0.comparison()["problems"][0]["id"], "wiped-quorum");
-    host.0
-        .expect("repair --all-nodes --in-place --undo ../undo", 0);
+    host.0.expect(
+        "repair --all-nodes --in-place --undo ../undo --incident ../incident",
+        0,
+    );
     assert!(
         host.shell(&format!("cmp data/{log} ctl/{log}"))
             .status

@@ -6,8 +6,8 @@ use crate::undo_path::unused;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 use storescope_engine::Analysis;
-use storescope_view::incident::{FOLDER_PREFIX, IncidentRecord, RECORD, RESEND};
-use storescope_view::summary::IncidentPlace;
+use storescope_view::incident::{FOLDER_PREFIX, IncidentRecord, JOURNAL, RECORD, RESEND};
+use storescope_view::summary::{IncidentPlace, Invocation};
 
 /// The name that the printed commands give a folder.
 const PRINTED_NAME: &str = "incident";
@@ -16,6 +16,10 @@ const VOLUME: &str = "VOLUME";
 
 pub fn is_incident_folder(path: &Path) -> bool {
     path.join(RECORD).is_file()
+}
+
+pub fn is_same_file(one: &Path, other: &Path) -> bool {
+    matches!((one.canonicalize(), other.canonicalize()), (Ok(one), Ok(other)) if one == other)
 }
 
 /// Returns the store's fingerprint, and the undo file of its unfinished repair.
@@ -78,6 +82,20 @@ pub fn place_for_steps(args: &CommonArgs, outside: &str) -> IncidentPlace {
     }
 }
 
+/// Returns the restarts to which the groups were moved back after earlier stops. The resend follows
+/// that step, so it counts as done once the folder has a journal, or if it has nothing to send.
+pub fn replayed_restarts(invocation: &Invocation) -> Vec<i64> {
+    let own = invocation.incident.as_ref().map(|it| Path::new(&it.folder));
+    let folders = folders_in(Path::new(invocation.output_folder())).into_iter();
+    let replayed = |folder: PathBuf| {
+        let record = read_record(&folder).ok()??;
+        let is_done = folder.join(JOURNAL).exists() || record.total(|it| it.exported.pending) == 0;
+        record.replayed_restart.filter(|_| is_done)
+    };
+    let others = folders.filter(|folder| own.is_some_and(|own| own != folder));
+    others.filter_map(replayed).collect()
+}
+
 pub fn existing(folder: &Path) -> IncidentPlace {
     let folder = folder.to_string_lossy().into_owned();
     IncidentPlace {
@@ -111,12 +129,12 @@ pub fn is_volatile_for(args: &CommonArgs) -> bool {
 
 /// Returns true for tmpfs, ramfs, and the overlay that is a container's own file system.
 #[cfg(target_os = "linux")]
-fn is_volatile(folder: &Path) -> bool {
+pub fn is_volatile(folder: &Path) -> bool {
     const TYPES: [u32; 3] = [0x0102_1994, 0x8584_58f6, 0x794c_7630];
     rustix::fs::statfs(folder).is_ok_and(|disk| TYPES.contains(&(disk.f_type as u32)))
 }
 
 #[cfg(not(target_os = "linux"))]
-fn is_volatile(_: &Path) -> bool {
+pub fn is_volatile(_: &Path) -> bool {
     false
 }

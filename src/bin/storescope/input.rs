@@ -9,7 +9,7 @@ use super::store_options::names_the_store;
 use super::stream;
 use super::terminal::{print_error, queue_note};
 use super::undo_path;
-use crate::incident_place::place_for_steps;
+use crate::incident_place::{place_for_steps, replayed_restarts};
 use std::path::PathBuf;
 use storescope::types::{OpenedStore, Store};
 use storescope_engine::Analysis;
@@ -89,12 +89,14 @@ fn prepare(
     let analysis = analysis.with_scope(args.assessment_scope());
     let analysis = others.attach_to(analysis, args.language)?;
     args.options.clone_from(analysis.options());
-    let analysis = analysis.with_options(&args.startup_options());
     if !args.needs.local_commands {
-        return Ok(analysis);
+        return Ok(analysis.with_options(&args.startup_options()));
     }
     let invocation = invocation(args, analysis.opened());
-    Ok(analysis.with_invocation(invocation))
+    args.options.replayed_restarts = replayed_restarts(&invocation);
+    Ok(analysis
+        .with_options(&args.startup_options())
+        .with_invocation(invocation))
 }
 
 /// Returns how a suggested command names the store of `args`.

@@ -73,11 +73,15 @@ pub fn unused(args: &CommonArgs, stores: &[PathBuf], stem: &str, extension: &str
     let mut folders = (0..MAX_LEVELS).map(|levels| "../".repeat(levels));
     // If there is no such folder, `repair` itself says why.
     let above = folders.find(is_outside).unwrap_or_default();
-    let name = |number: u32| match number {
-        1 => format!("{above}{stem}{extension}"),
-        _ => format!("{above}{stem}-{number}{extension}"),
-    };
-    let mut names = (1..).map(name);
+    first_free(&format!("{above}{stem}"), extension)
+}
+
+/// Returns the first of `undo.zip`, `undo-2.zip` and so on that does not exist.
+pub fn first_free(stem: &str, extension: &str) -> String {
+    let mut names = (1u32..).map(|number| match number {
+        1 => format!("{stem}{extension}"),
+        _ => format!("{stem}-{number}{extension}"),
+    });
     names
         .find(|name| !Path::new(name).exists())
         .unwrap_or_default()

@@ -80,8 +80,15 @@ impl Analysis {
         created_ms: i64,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<PackedCapsule, SimulationError> {
-        let evidence = self.collect_evidence(false, false, progress)?;
+        let evidence = self.evidence_of_advice(progress)?;
         Ok(PackedCapsule::redacted(self.store(), evidence, created_ms))
+    }
+
+    pub(crate) fn evidence_of_advice(
+        &self,
+        progress: &mut dyn FnMut(Progress),
+    ) -> Result<Evidence, SimulationError> {
+        self.collect_evidence(false, false, progress)
     }
 
     /// The check and the checksums are included only if `is_full`.

@@ -17,7 +17,7 @@ use storescope_model::result::losses::{Loss, Slot};
 pub struct ExportedLine {
     pub(super) topic: String,
     #[serde(alias = "queueId")]
-    partition: i32,
+    pub(super) partition: i32,
     #[serde(alias = "physicalOffset")]
     offset: i64,
     /// A truncated log assigns its offsets again, so the time is part of the identity.

@@ -2,16 +2,19 @@
 //! listed, under its producer's topic.
 
 use super::Analysis;
+use super::assessment::LossRunCollector;
+use super::destroyed_periods::DestroyedPeriods;
 use super::export::{ExportedLine, ExportedSet, Position, hash_of, position_of};
 use crate::{SimulationError, operations};
-use std::collections::{BTreeMap, HashSet};
-use storescope_model::Progress;
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+use storescope_bytes::store::ReadError;
 use storescope_model::broker::salvage::ExportSelection;
-use storescope_model::contents::repaired::RepairedStartup;
+use storescope_model::contents::consumer_offsets::ConsumerOffsets;
 use storescope_model::finding::FindingRole;
 use storescope_model::result::losses::{Loss, LossFate, Slot};
 use storescope_model::result::plan::Plan;
-use storescope_view::incident::IncidentRecord;
+use storescope_model::{Finding, Progress};
+use storescope_view::incident::{GroupEffect, IncidentRecord, RepairedResult};
 
 /// Receives the two lists.
 pub trait LossLists {
@@ -21,11 +24,28 @@ pub trait LossLists {
     fn list(&mut self, loss: &Loss);
 }
 
-/// What a plan achieves.
-pub struct PlanAccount {
-    pub startup: RepairedStartup,
-    /// The user messages that the plan saves, by topic.
-    pub saved: BTreeMap<String, u64>,
+/// Where the messages that stay lost are recorded.
+pub struct Listing<'l> {
+    /// It gets the periods and the groups.
+    pub record: &'l mut IncidentRecord,
+    pub lists: &'l mut dyn LossLists,
+    /// The messages that are already exported.
+    pub earlier: ExportedSet,
+    /// The partitions to list, if other nodes list the rest.
+    pub partitions: Option<&'l BTreeSet<String>>,
+}
+
+impl Listing<'_> {
+    fn covers(&self, topic: &str, partition: i32) -> bool {
+        (self.partitions).is_none_or(|own| own.contains(&format!("{topic}-{partition}")))
+    }
+}
+
+/// What stays lost under a plan.
+pub(super) struct PlanAccount {
+    pub result: RepairedResult,
+    /// The lost user messages, by the topic under which they are stored.
+    pub lost: BTreeMap<String, u64>,
     pub has_unlisted_losses: bool,
 }
 
@@ -62,63 +82,79 @@ pub(super) fn only_lost() -> ExportSelection {
 }
 
 impl Analysis {
-    /// Passes what stays lost under `plan` to `lists`, and adds the periods and the groups to
-    /// `record`. `earlier` are the messages that are already exported.
-    pub fn list_incident(
+    /// Passes what stays lost under `plan` to `listing`.
+    pub(super) fn list_incident(
         &self,
         plan: &Plan,
-        (record, lists): (&mut IncidentRecord, &mut dyn LossLists),
-        earlier: ExportedSet,
+        listing: &mut Listing<'_>,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<PlanAccount, SimulationError> {
         let diagnosis = self.diagnosis(progress)?;
         let after = self.after_plan(plan)?;
+        let findings = || diagnosis.problems().iter().flat_map(|it| &it.findings);
+        let was_truncated = findings().any(|it| it.is(FindingRole::EarlierTruncation));
+        let replays = |it: &&Finding| {
+            it.is(FindingRole::FollowsEarlierTruncation) && it.is(FindingRole::SetsOffsets)
+        };
+        let restart = findings()
+            .find(replays)
+            .and_then(|it| it.facts.get("restarted")?.as_number());
+        listing.record.replayed_restart = restart.or(listing.record.replayed_restart);
+        // A committed offset proves nothing where offsets were assigned twice, or where other nodes
+        // know further groups.
+        let trusts_offsets = !was_truncated && listing.partitions.is_none();
+
         let is_advised = Plan::best_local(self.plans(progress)?) == Some(plan);
-        // Where offsets were assigned twice, a committed offset proves nothing.
-        let mut findings = diagnosis.problems().iter().flat_map(|it| &it.findings);
-        let was_truncated = findings.any(|it| it.is(FindingRole::EarlierTruncation));
         let mut exported = Exported::default();
         if !is_advised || diagnosis.steps().iter().any(|step| step.exports_losses()) {
-            let received = if was_truncated {
-                HashSet::new()
-            } else {
-                after.received_losses(progress)?
-            };
-            exported = after.export_incident((record, lists), earlier, &received, progress)?;
+            let received = trusts_offsets
+                .then(|| after.received_losses(progress))
+                .transpose()?;
+            exported = after.export_incident(listing, &received.unwrap_or_default(), progress)?;
         }
+        let mut amounts = diagnosis.problems().iter().flat_map(|it| &it.advised);
+        let has_unlisted_losses = was_truncated || amounts.any(|amount| amount.is_lower_bound);
 
         let salvager = operations::salvager_for(self.store(), self.options())?;
-        let (mut remaining, mut unread) = (BTreeMap::<String, u64>::new(), Ok(()));
+        let mut periods = DestroyedPeriods::new(salvager, after.baseline(), self.options());
+        let mut list = |mut loss: Loss| {
+            if !listing.covers(&loss.topic, loss.slot.queue_number()) {
+                return Ok(());
+            }
+            let has_name = loss.keys.is_some() || loss.uniq_key.is_some() || loss.readable;
+            let period = if has_name { None } else { periods.of(&loss)? };
+            loss.topic = (salvager.producer_topic(after.baseline(), &loss)?).unwrap_or_default();
+            loss.consumed.take_if(|_| !trusts_offsets);
+            listing.record.add_lost(&loss, period, has_unlisted_losses);
+            listing.lists.list(&loss);
+            Ok::<_, ReadError>(())
+        };
+        let (mut lost, mut listed) = (BTreeMap::<String, u64>::new(), Ok(()));
+        let mut rows = LossRunCollector::new(&after.startup(progress)?.outcome);
         let visit = &mut |run: Loss| {
             if run.is_lost_user_message() {
-                let count = remaining.entry(run.topic.clone()).or_default();
+                let count = lost.entry(run.topic.clone()).or_default();
                 *count = count.saturating_add(run.messages());
             }
-            for mut loss in run.each().filter(|it| stays_lost(it) && !exported.has(it)) {
-                match salvager.producer_topic(after.baseline(), &loss) {
-                    Ok(topic) => loss.topic = topic.unwrap_or_default(),
-                    Err(error) => unread = Err(error),
-                }
-                loss.consumed.take_if(|_| was_truncated);
-                let topic = record.topic(&loss.topic);
-                loss.store_timestamp
-                    .into_iter()
-                    .for_each(|it| topic.extend_period(it));
-                topic.has_timeless |= loss.store_timestamp.is_none();
-                lists.list(&loss);
+            rows.add(run.clone());
+            if listed.is_ok() {
+                let mut each = run.each().filter(|it| stays_lost(it) && !exported.has(it));
+                listed = each.try_for_each(&mut list);
             }
         };
         let startup = after.as_repaired_startup(visit, progress)?;
-        unread?;
-        after.record_groups(record, progress)?;
-        let mut amounts = diagnosis
-            .problems()
-            .iter()
-            .flat_map(|problem| &problem.advised);
+        listed?;
+        let offsets = after.consumer_offsets(progress)?.clone();
+        after.record_groups(&offsets, listing)?;
         Ok(PlanAccount {
-            startup,
-            saved: self.record_saved(record, &remaining, progress)?,
-            has_unlisted_losses: was_truncated || amounts.any(|amount| amount.is_lower_bound),
+            result: RepairedResult {
+                outcome: startup.outcome,
+                losses: startup.losses,
+                rows: Some(rows.into_rows()),
+                offsets: Some(offsets),
+            },
+            lost,
+            has_unlisted_losses,
         })
     }
 
@@ -140,30 +176,34 @@ impl Analysis {
 
     fn export_incident(
         &self,
-        (record, lists): (&mut IncidentRecord, &mut dyn LossLists),
-        mut earlier: ExportedSet,
+        listing: &mut Listing<'_>,
         received: &HashSet<Position>,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Exported, SimulationError> {
         let mut exported = Exported::default();
+        let has_partitions = listing.record.has_partitions;
         let write = &mut |line: &str| {
             let Some(message) = ExportedLine::parse(line) else {
-                return lists.export(line);
+                return listing.lists.export(line);
             };
-            let has_partitions = record.has_partitions;
+            if !listing.covers(&message.topic, message.partition) {
+                return;
+            }
             exported.add(&message, has_partitions);
-            let topic = record.topic(&message.topic);
+            let topic = listing.record.topic(&message.topic);
             message
                 .timestamp
                 .into_iter()
                 .for_each(|it| topic.extend_period(it));
             let position = message.position(has_partitions);
             match line.strip_suffix('}') {
-                _ if !earlier.insert(&message) => {}
+                _ if !listing.earlier.insert(&message) => {}
                 Some(members) if position.is_some_and(|it| received.contains(&it)) => {
-                    lists.export(&format!(r#"{members},"received":true}}"#));
+                    listing
+                        .lists
+                        .export(&format!(r#"{members},"received":true}}"#));
                 }
-                _ => lists.export(line),
+                _ => listing.lists.export(line),
             }
         };
         self.export(&only_lost(), write, progress)?;
@@ -185,7 +225,7 @@ impl Analysis {
     }
 
     /// Returns how many fewer messages than as it is each topic loses, given what `remains` lost.
-    fn record_saved(
+    pub(super) fn record_saved(
         &self,
         record: &mut IncidentRecord,
         remains: &BTreeMap<String, u64>,
@@ -207,23 +247,23 @@ impl Analysis {
 
     fn record_groups(
         &self,
-        record: &mut IncidentRecord,
-        progress: &mut dyn FnMut(Progress),
+        offsets: &ConsumerOffsets,
+        listing: &mut Listing<'_>,
     ) -> Result<(), SimulationError> {
-        record.topics.values_mut().for_each(|it| it.groups.clear());
-        for row in &self.consumer_offsets(progress)?.groups {
-            let [again, skipped] = [&row.next.again, &row.next.skipped]
+        listing
+            .record
+            .topics
+            .values_mut()
+            .for_each(|it| it.groups.clear());
+        for row in &offsets.groups {
+            let [repeated, skipped] = [&row.next.again, &row.next.skipped]
                 .map(|span| span.as_ref().map_or(0, |span| span.messages));
-            if again.max(skipped) > 0
+            if repeated.max(skipped) > 0
+                && listing.covers(&row.topic, row.queue_id)
                 && let Some(topic) = self.producer_topic_of_all(&row.topic)?
             {
-                let group = record
-                    .topic(&topic)
-                    .groups
-                    .entry(row.group.clone())
-                    .or_default();
-                group.repeated = group.repeated.saturating_add(again);
-                group.skipped = group.skipped.saturating_add(skipped);
+                let group = listing.record.topic(&topic).groups.entry(row.group.clone());
+                group.or_default().add(GroupEffect { repeated, skipped });
             }
         }
         Ok(())

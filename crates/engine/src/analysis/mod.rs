@@ -6,14 +6,17 @@
 //! | `assessment` | Keeps the plans, and the losses in a bounded size. |
 //! | `check` | Adds the grounds of the advice to the search for damage. |
 //! | `compare` | Compares two startups, and the logs and consumer offsets of several nodes. |
+//! | `destroyed_periods` | Finds when destroyed messages were stored. |
 //! | `diagnosis` | Builds the diagnosis once, and writes it into the outcome. |
 //! | `evidence` | Collects all answers for a report or a capsule. |
 //! | `export` | Exports each message once, across filters and files. |
 //! | `guard` | Judges an unattended startup, without searching for plans. |
 //! | `incident` | Lists what stays lost under a plan, for an incident folder. |
+//! | `incident_files` | Makes the files of that folder. |
 //! | `intact_messages` | Compares the intact messages before and after a plan. |
 //! | `log_map` | Finds the extent and the kind of the damage in each log. |
 //! | `log_window` | Reads and counts the records in a part of a log. |
+//! | `node_lists` | Lists what stays lost in the logs of one node. |
 //! | `node` | Answers for the store as one node of a cluster. |
 //! | `nodes_in_input` | Compares the stores and the summary files of one input. |
 //! | `open` | Opens a store on disk. |
@@ -27,15 +30,18 @@
 mod assessment;
 mod check;
 mod compare;
+mod destroyed_periods;
 pub(crate) mod diagnosis;
 mod evidence;
 pub mod export;
 mod guard;
 pub mod incident;
+pub mod incident_files;
 mod intact_messages;
 mod log_map;
 mod log_window;
 mod node;
+mod node_lists;
 pub(crate) mod nodes_in_input;
 #[cfg(not(target_arch = "wasm32"))]
 mod open;
@@ -82,6 +88,7 @@ pub mod nodes {
     pub use super::summary_files::read_summaries;
 
     pub use crate::cluster::equalize::Equalizer;
+    pub use crate::cluster::lists::Listed;
     pub use crate::cluster::quick::{compare_quickly, read_all};
     pub use crate::cluster::summary::NodeSummary;
     pub use crate::cluster::{compare_remaining_peers, peer};

@@ -2,6 +2,8 @@
 //! part of a repair of all nodes.
 
 use super::Analysis;
+use super::export::ExportedSet;
+use super::node_lists::NodeLists;
 use crate::cluster::local::LocalLogs;
 use crate::cluster::peer::{Detail, Reply, Request, Result};
 use crate::cluster::summary::NodeSummary;
@@ -36,6 +38,9 @@ pub struct ClusterNode {
     settings: Vec<Edit>,
     exports: Spool,
     exported: u64,
+    /// The messages in `exports`.
+    exported_set: ExportedSet,
+    lists: NodeLists,
 }
 
 /// What a repair of all nodes does on one of them.
@@ -81,6 +86,8 @@ impl ClusterNode {
             settings: Vec::new(),
             exports: Spool::default(),
             exported: 0,
+            exported_set: ExportedSet::default(),
+            lists: NodeLists::default(),
         })
     }
 
@@ -100,7 +107,14 @@ impl ClusterNode {
             }
             Request::ReadAll => self.read_all(progress)?,
             Request::Propose(logs) => return self.propose(logs, progress).map(Reply::Proposal),
-            Request::Repair(logs) => self.stage_repair(logs, progress)?,
+            Request::Repair { listed, repaired } => {
+                self.list_and_repair(listed, repaired, progress)?
+            }
+            Request::SendLists(position) => {
+                return Ok(Reply::Entries(
+                    self.lists.part(*position).map_err(unread)?.into(),
+                ));
+            }
             Request::Plan(logs, detail) => self.choose_own_plan(logs, *detail, progress)?,
             Request::Patch(logs) => {
                 for filter in self.logs.exports(logs).map_err(unread)? {
@@ -259,6 +273,7 @@ impl ClusterNode {
     ) -> Result<()> {
         let mut written = Ok(());
         let mut write = |line: &str| {
+            self.exported_set.insert_line(line);
             if written.is_ok() {
                 written = self
                     .exports
@@ -303,16 +318,30 @@ impl ClusterNode {
         Ok(changed)
     }
 
-    fn stage_repair(&mut self, logs: &BTreeSet<String>, progress: OnProgress<'_>) -> Result<()> {
-        let edits = self.repair_of_only_copy(progress)?;
-        // The settings of a RocketMQ plan are for the node's own startup, which is planned later.
-        if self.logs.identity().has_partitions {
-            self.settings
-                .extend(edits.iter().filter(|edit| edit.path().is_none()).cloned());
-        } else {
+    /// The lists come first, because a log with fillers no longer shows what it has lost.
+    fn list_and_repair(
+        &mut self,
+        listed: &BTreeSet<String>,
+        repaired: &BTreeSet<String>,
+        progress: OnProgress<'_>,
+    ) -> Result<()> {
+        let has_partitions = self.logs.identity().has_partitions;
+        if !repaired.is_empty() && !has_partitions {
             self.export_originals(progress)?;
         }
-        self.logs.stage(logs, edits.iter()).map_err(unread)
+        let (analysis, exported) = (self.staged_alone(), std::mem::take(&mut self.exported_set));
+        self.lists = NodeLists::of(&analysis, listed, exported, progress)
+            .map_err(|why| failed(&self.name, why))?;
+        if repaired.is_empty() {
+            return Ok(());
+        }
+        let edits = self.repair_of_only_copy(progress)?;
+        // The settings of a RocketMQ plan are for the node's own startup, which is planned later.
+        let settings = edits
+            .iter()
+            .filter(|edit| has_partitions && edit.path().is_none());
+        self.settings.extend(settings.cloned());
+        self.logs.stage(repaired, edits.iter()).map_err(unread)
     }
 
     /// Chooses the advised plan, or else the best, that leaves the entries of the `shared` logs as

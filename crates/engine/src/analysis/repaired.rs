@@ -17,9 +17,11 @@ use storescope_model::broker::{BadRequest, RecoveryOptions};
 use storescope_model::contents::loss_table::LossTable;
 use storescope_model::contents::repaired::RepairedStartup;
 use storescope_model::edit::{self, Edit};
+use storescope_model::evidence::Evidence;
 use storescope_model::result::losses::Loss;
 use storescope_model::result::outcome::{Fate, FileFate};
 use storescope_model::result::plan::Plan;
+use storescope_view::incident::RepairedResult;
 
 /// The endings of segments that retention or compaction had already taken out of the log.
 const OBSOLETE_SUFFIXES: [&str; 2] = [".deleted", ".cleaned"];
@@ -118,6 +120,27 @@ impl Analysis {
             Some(plan) => self.after_plan(plan),
             None => Ok(self.starting_now()),
         }
+    }
+
+    /// Returns the analysis of a capsule's store after the repair, from the `result` that its
+    /// incident folder has. Returns `None` for a store with all its bytes.
+    pub(crate) fn with_stored_result(&self, result: &RepairedResult) -> Option<Self> {
+        let before: &Evidence = self.store().precomputed_results()?;
+        let mut opened = OpenedStore::clone(&self.opened);
+        opened.findings.clear();
+        opened.store.attach_precomputed_results(Rc::new(Evidence {
+            outcome: result.outcome.clone(),
+            losses: result.rows.clone(),
+            positions: result.offsets.clone(),
+            plans: None,
+            lost_topics: None,
+            ..before.clone()
+        }));
+        let options = RecoveryOptions::default();
+        Some(Self {
+            options,
+            ..Self::new(opened, &self.options, self.scope)
+        })
     }
 
     /// Simulates the startup after the advised repair, for a picture. Returns `None` if there is no

@@ -1,7 +1,7 @@
 //! Stages the changes that make the copies of every log equal. Nothing is written here.
 //!
 //! 1. Each copy gets the entries that any other has.
-//! 2. Where none has them, one node applies the repair of an only copy.
+//! 2. Where none has them, one node lists them, and applies the repair of an only copy.
 //! 3. The others get the result, so that all have the same fillers and markers.
 //! 4. Each node chooses its own repair for everything else.
 //!
@@ -9,6 +9,7 @@
 
 use super::compare::comparison_of;
 use super::history::Base;
+use super::lists::{self, Listed};
 use super::patches::{Damage, LogPlan};
 use super::peer::{Detail, Peer, Reply, Request, Result, ask_each, garbled};
 use super::survey::{SharedLog, Survey};
@@ -62,10 +63,12 @@ impl Equalizer {
         Ok((equalizer, comparison))
     }
 
-    /// Stages the changes on every node. The comparison must have shown no obstacle.
+    /// Stages the changes on every node. The comparison must have shown no obstacle. `collect`
+    /// receives what stays lost.
     pub fn stage(
         &self,
         peers: &mut [&mut dyn Peer],
+        collect: &mut dyn FnMut(Listed),
         progress: &mut dyn FnMut(Progress),
     ) -> Result<()> {
         let gone = &self.survey.gone;
@@ -80,15 +83,23 @@ impl Equalizer {
             repairers: &BTreeMap::new(),
             damage: Damage::Keep,
             refused: &self.refused,
+            has_exports: false,
         };
         let survey = with_metadata.as_ref().unwrap_or(&self.survey);
         let copied = copy_and_check(peers, survey, first_pass, progress)?;
-        let repairers = repair_on_one_node(peers, &copied, &self.refused)?;
+        let repairers = choose_repairers(peers, &copied, &self.refused)?;
+        let mut has_exports = false;
+        let collect = &mut |entry| {
+            has_exports |= matches!(entry, Listed::Export(_));
+            collect(entry);
+        };
+        list_and_repair(peers, &copied, &repairers, &self.refused, collect)?;
         if !repairers.is_empty() || first_pass.logs(&copied).any(SharedLog::has_damaged_replica) {
             let repaired = Survey::take(peers, gone, |_| Detail::Startup)?;
             let second_pass = Pass {
                 repairers: &repairers,
                 damage: Damage::Remove,
+                has_exports,
                 ..first_pass
             };
             copy_and_check(peers, &repaired, second_pass, progress)?;
@@ -129,6 +140,8 @@ struct Pass<'p> {
     repairers: &'p BTreeMap<String, usize>,
     damage: Damage,
     refused: &'p BTreeSet<String>,
+    /// True if the lists already have the intact messages that the repair truncates.
+    has_exports: bool,
 }
 
 impl Pass<'_> {
@@ -141,7 +154,12 @@ impl Pass<'_> {
         let plans = self.logs(survey).map(|log| {
             let repairer = self.repairers.get(&log.name).copied();
             let base = repairer.map_or(Base::Newest, Base::Repaired);
-            (log.name.as_str(), LogPlan::of(log, base, self.damage))
+            let mut plan = LogPlan::of(log, base, self.damage);
+            // The repair ends DLedger's log at its hole, so the other copies look like forks.
+            if self.has_exports && log.is_dledger {
+                plan.changes.values_mut().for_each(|it| it.exports.clear());
+            }
+            (log.name.as_str(), plan)
         });
         plans.collect()
     }
@@ -255,9 +273,9 @@ pub(super) fn copy(
     ask_each(peers, |node| changes.remove(&node).map(Request::Patch)).map(drop)
 }
 
-/// Lets one node repair each log that needs it: the one whose damaged bytes give the most messages
-/// back. Returns those nodes.
-fn repair_on_one_node(
+/// Chooses one node to repair each log that needs it: the one whose damaged bytes give the most
+/// messages back.
+fn choose_repairers(
     peers: &mut [&mut dyn Peer],
     survey: &Survey,
     refused: &BTreeSet<String>,
@@ -292,14 +310,49 @@ fn repair_on_one_node(
         );
     }
     offers.sort();
-    let repairers: BTreeMap<_, _> = offers
+    Ok(offers
         .into_iter()
         .map(|(_, log, node)| (log, node))
-        .collect();
-    ask_each(peers, |node| {
-        let own = repairers.iter().filter(|(_, repairer)| **repairer == node);
-        let logs: BTreeSet<_> = own.map(|(log, _)| log.clone()).collect();
-        (!logs.is_empty()).then_some(Request::Repair(logs))
+        .collect())
+}
+
+/// Lets one node list what each log has lost, and then the `repairers` put fillers over that. A log
+/// that a further node may complete is not listed.
+fn list_and_repair(
+    peers: &mut [&mut dyn Peer],
+    survey: &Survey,
+    repairers: &BTreeMap<String, usize>,
+    refused: &BTreeSet<String>,
+    collect: &mut dyn FnMut(Listed),
+) -> Result<()> {
+    let lister = |log: &SharedLog| {
+        let longest = log
+            .copies
+            .iter()
+            .rev()
+            .max_by_key(|copy| (copy.may_lead, copy.log.end()));
+        let is_final =
+            log.is_closed && !refused.contains(&log.name) && !log.has(|info| info.is_metadata);
+        let node = repairers
+            .get(&log.name)
+            .copied()
+            .or(longest.map(|copy| copy.node));
+        node.filter(|_| is_final)
+    };
+    let asked = ask_each(peers, |node| {
+        let listed = survey.logs_of(node).filter(|log| lister(log) == Some(node));
+        let listed: BTreeSet<_> = listed.map(|log| log.name.clone()).collect();
+        let repaired = listed
+            .iter()
+            .filter(|log| repairers.contains_key(*log))
+            .cloned()
+            .collect();
+        (!listed.is_empty()).then_some(Request::Repair { listed, repaired })
     })?;
-    Ok(repairers)
+    for (node, _) in asked {
+        if let Some(peer) = peers.get_mut(node) {
+            lists::fetch(*peer, collect)?;
+        }
+    }
+    Ok(())
 }

@@ -21,6 +21,7 @@
 //! | `patches` | Derives the changes of each copy from them. |
 //! | `merge`, `differences`, `compare` | Work out what each copy lacks, and what becomes of it if the nodes start as they are. |
 //! | `quick` | Compares the ends of large logs first, and then has the rest read. |
+//! | `lists` | Fetches what stays lost from the nodes. |
 //! | `equalize` | Moves the entries between the nodes, until all copies are equal. |
 //! | `repair` | Does that for one node only, as a repair of its plan. |
 //! | `logs`, `nodes` | Compare the logs, or the committed offsets, of any two stores. |
@@ -34,6 +35,7 @@ mod gone;
 mod history;
 mod identity;
 mod index;
+pub(crate) mod lists;
 pub(crate) mod local;
 pub(crate) mod logs;
 mod merge;

@@ -47,8 +47,13 @@ pub enum Request {
     AdoptMetadata(QuorumCopy),
     /// Say which of these logs the node's own repair would change if it had the only copy.
     Propose(BTreeSet<String>),
-    /// Stage that repair for these logs.
-    Repair(BTreeSet<String>),
+    /// List what stays lost in the logs `listed`, and stage that repair for those in `repaired`.
+    Repair {
+        listed: BTreeSet<String>,
+        repaired: BTreeSet<String>,
+    },
+    /// Send a part of those lists, from this position.
+    SendLists(u64),
     /// Choose the node's own repair, which must not change these logs.
     Plan(BTreeSet<String>, Detail),
 }
@@ -85,6 +90,15 @@ pub struct Entries {
     /// A transport sends these beside the rest.
     #[serde(skip)]
     pub bytes: Vec<u8>,
+}
+
+impl From<Vec<u8>> for Entries {
+    fn from(bytes: Vec<u8>) -> Self {
+        Self {
+            pieces: Vec::new(),
+            bytes,
+        }
+    }
 }
 
 /// The changes of one copy of a log.

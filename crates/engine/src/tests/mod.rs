@@ -8,6 +8,7 @@ mod kafka;
 mod lab;
 mod parsers;
 mod report;
+mod restarts;
 mod rocketmq;
 mod store;
 mod view;

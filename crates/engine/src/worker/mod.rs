@@ -8,6 +8,7 @@
 //! | `losses` | Lists and exports the lost messages, as it is or after the repair. |
 //! | `session` | Holds the state of the open store, and answers questions about it. |
 //! | `messages` | Saves messages with their bodies: an export, or the rows of a list. |
+//! | `incident` | Saves the incident folder, and compares a producer's record with the store. |
 //! | `browse` | Answers the browsing queries, and resumes message searches. |
 //! | `verify` | Reads the unused space of the files after a provisional result. |
 //!
@@ -16,6 +17,7 @@
 
 mod browse;
 mod error;
+mod incident;
 mod losses;
 mod messages;
 mod session;
@@ -48,6 +50,7 @@ use storescope_view::compare::nodes::explain_why_not_comparable;
 use storescope_view::course::essay::Section;
 use storescope_view::course::figure::Figure;
 use storescope_view::course::scene::Scene;
+use storescope_view::incident::RepairedResult;
 use storescope_view::protocol::{
     Answer, BUILD, CapsuleSummary, OutcomeChunk, Question, Request, Response, StoreSummary,
     TrailingZeroOffsets,
@@ -449,22 +452,33 @@ impl<H: WorkerHost> RequestHandler<H> {
             OpenPurpose::Query => Box::new(|_| {}),
         };
         let files = self.input_files()?;
+        let stored_result = RepairedResult::find(&files);
         let (mut opened, cache, summaries) =
             input::SUPPORTED.open_with_read_cache(files, options, &mut *progress)?;
         let edited = apply_edits(&opened.store, options)?;
         let input = std::mem::replace(&mut opened.store, edited.store);
         opened.findings.extend(edit_findings(options));
         opened.report_unfinished_repair();
-        self.send(&Response::Opened(Box::new(store_summary(
+        // That result has real names, so it fits only a capsule that has them too.
+        let has_names = opened
+            .capsule
+            .as_ref()
+            .is_some_and(|it| it.has_restored_names);
+        let stored_result = if has_names { stored_result } else { Ok(None) };
+        let summary = store_summary(
             summaries,
             &opened,
             edited.ineffective,
-        ))));
+            !matches!(stored_result, Ok(None)),
+        );
+        self.send(&Response::Opened(Box::new(summary)));
         let mut analysis = Analysis::new(opened, options, AssessmentScope::default());
         if !options.has_no_store_edits() {
             analysis = analysis.with_unedited_store(edited.held);
         }
-        Ok(StoreSession::new(input, analysis, cache))
+        let mut session = StoreSession::new(input, analysis, cache);
+        session.stored_result = stored_result;
+        Ok(session)
     }
 
     /// Recovers the open store, and sends the page a preview, the result, the losses and the
@@ -625,6 +639,8 @@ fn is_export(question: &Question) -> bool {
             | Question::Messages { .. }
             | Question::RowLines(_)
             | Question::Znodes
+            | Question::Sent { .. }
+            | Question::Incident { .. }
             | Question::Script { .. }
             | Question::Archive { .. }
             | Question::LossLines { .. }
@@ -635,6 +651,7 @@ fn store_summary(
     summaries: Vec<input::NamedFile>,
     opened: &OpenedStore,
     ineffective_actions: Vec<usize>,
+    has_repaired_result: bool,
 ) -> StoreSummary {
     let directories = opened.store.directories.iter();
     let directories = Vec::from_iter(directories.map(|(path, _)| path.name()));
@@ -662,6 +679,7 @@ fn store_summary(
             has_restored_names: capsule.has_restored_names,
             choices: capsule.choices.clone(),
             facts: capsule.facts(),
+            has_repaired_result,
         }),
     }
 }

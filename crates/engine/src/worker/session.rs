@@ -32,6 +32,7 @@ use storescope_model::result::plan::{ExpectedPlanResult, Plan};
 use storescope_model::what_if::{OutcomeSummary, WhatIf};
 use storescope_model::{Finding, Location, Outcome, Progress, ids};
 use storescope_view::browse::file_rows;
+use storescope_view::incident::RepairedResult;
 use storescope_view::protocol::{Answer, Question};
 use storescope_view::report::script::{self, Script};
 use storescope_view::report::{self, Figure, ReportOptions};
@@ -53,6 +54,8 @@ pub(crate) struct StoreSession {
     user_losses: Option<LossTable>,
     /// The store after the advised repair, once the page has asked.
     repaired: Option<Box<Self>>,
+    /// The result after the repair, if the input is an incident folder.
+    pub stored_result: Result<Option<RepairedResult>, String>,
     pub browse_state: BrowseState,
     pub cache: Cache,
     /// The progress of verifying preallocated file space that was assumed to be zeros. `None` if
@@ -94,6 +97,7 @@ impl StoreSession {
             lost: Ok(LossTable::default()),
             user_losses: None,
             repaired: None,
+            stored_result: Ok(None),
             browse_state: BrowseState::default(),
         }
     }
@@ -430,6 +434,18 @@ impl StoreSession {
             Question::RowLines(filter) => Answer::Messages(write_download(download, |out| {
                 Ok((PENDING_URL, self.save_rows(&filter, out, progress)?))
             })),
+            Question::Incident { program, language } => {
+                Answer::Archive(write_download(download, |zip| {
+                    self.export_incident((program, language), now_ms, zip, progress)?;
+                    Ok(PENDING_URL)
+                }))
+            }
+            Question::Sent { sent, language } => Answer::Sent(write_download(download, |csv| {
+                Ok((
+                    PENDING_URL,
+                    self.export_missing(&sent, language, csv, progress)?,
+                ))
+            })),
             Question::Znodes => Answer::Znodes(
                 self.analysis
                     .znode_script()
@@ -605,11 +621,22 @@ impl StoreSession {
         if let Some(known) = self.repaired.take() {
             return Ok(self.repaired.insert(known));
         }
-        let analysis = self.analysis.after_repair(progress)?;
+        let stored = self
+            .stored_result
+            .as_ref()
+            .map_err(|why| WorkerError::Input(why.clone()))?
+            .as_ref();
+        let analysis = match stored.and_then(|result| self.analysis.with_stored_result(result)) {
+            Some(analysis) => analysis,
+            None => self.analysis.after_repair(progress)?,
+        };
         let recovery = Rc::clone(analysis.startup(progress)?);
         let mut session = Self::new(analysis.store().clone(), analysis, Cache::default());
         session.set_own_recovery(&recovery, recovery.outcome.clone());
         session.count_losses_in_scope(progress);
+        if let (Some(stored), Ok(lost)) = (stored, &mut session.lost) {
+            lost.map.clone_from(&stored.losses);
+        }
         Ok(self.repaired.insert(Box::new(session)))
     }
 

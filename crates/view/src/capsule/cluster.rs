@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use std::io::Write;
 use storescope_bytes::store::Store;
 use storescope_bytes::store::as_zip::write_zip;
+use storescope_model::evidence::aliases::Aliases;
 
 const FILE: &str = "cluster-capsule.json";
 const SCHEMA: &str = "storescope-cluster-capsule/1";
@@ -30,7 +31,8 @@ pub fn write(
     page: Option<&str>,
     to: impl Write,
 ) -> Result<Option<String>, String> {
-    let table = (!with_names).then(|| redact_comparison(&mut cluster.comparison));
+    let table =
+        (!with_names).then(|| redact_comparison(&mut cluster.comparison, &mut Aliases::default()));
     let stored = Stored {
         schema: SCHEMA.to_owned(),
         tool: storescope_model::tool::version().to_owned(),

@@ -53,7 +53,8 @@ impl ClusterWords<'_> {
         (!unwritable.is_empty()).then(|| {
             let facts = facts! { ids = self.gone_ids() };
             // Earlier versions of the tool change a topic only through ZooKeeper.
-            let topics = by_topic.into_iter().filter(|_| self.runs_at_least("2.5"));
+            let has_tool = self.runs_at_least("2.5");
+            let topics = by_topic.into_iter().filter(|_| has_tool);
             step(
                 self.sentence(keys::CLUSTER_STEP_ACCEPT_WRITES, facts),
                 self.indexes_where(|problem| problem.cause == ClusterCause::TooFewReplicas),

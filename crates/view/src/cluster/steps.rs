@@ -47,7 +47,10 @@ impl ClusterWords<'_> {
             return steps;
         }
         steps.extend(later);
-        steps.extend(self.export_step().filter(|_| !self.advises_repair()));
+        steps.extend(
+            self.step_to_save_losses()
+                .filter(|_| !self.advises_repair() && !self.is_repaired),
+        );
         steps.extend(self.startup_steps());
         // The offsets in a node's own steps are those of its copy as it is.
         if !self.advises_repair() {
@@ -263,12 +266,21 @@ impl ClusterWords<'_> {
         steps.collect()
     }
 
-    /// The copies are equal by now, so one export has the messages of all.
-    fn export_step(&self) -> Option<DescribedStep> {
+    /// A repair of all nodes saves the lost messages, even if it changes no file. Archives cannot
+    /// be repaired, but their copies are equal by now, so one export has the messages of all.
+    fn step_to_save_losses(&self) -> Option<DescribedStep> {
         let nodes = self.diagnosis.comparison.nodes.iter();
         let counts = nodes.map(|node| node.report.exportable).enumerate();
         let (node, count) = counts.rev().max_by_key(|(_, count)| *count)?;
         (count > 0).then(|| {
+            if !self.invocation.is_archived {
+                let text = self.sentence(keys::CLUSTER_STEP_SAVE_INTACT, facts! { n = count });
+                return step(
+                    text,
+                    Vec::new(),
+                    [repair_command(self.invocation, "--in-place --undo")],
+                );
+            }
             let facts = facts! { n = count, node = Fact::path(self.name(node)) };
             let command = self.export_on_node(node, ExportRequest::lost(), "lost.jsonl");
             DescribedStep {

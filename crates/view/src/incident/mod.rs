@@ -3,16 +3,19 @@
 //! | module | job |
 //! |---|---|
 //! | `record` | What `incident.json` has: the repairs, and an account for each topic |
+//! | `after` | The result after the repair |
 //! | `resend` | What has become of each line of `resend.jsonl` |
 //! | `remaining` | The steps that are left once the folder exists |
 
+mod after;
 mod record;
 mod remaining;
 mod resend;
 
-pub use record::{GroupEffect, IncidentRecord, RecordedStart, TopicAccount};
+pub use after::{RepairedResult, decode_result, encode_result};
+pub use record::{GroupEffect, IncidentRecord, Period, RecordedStart, TopicAccount};
 pub use remaining::remaining_steps;
-pub use resend::{Journal, ResendCounts, line_digest};
+pub use resend::{Journal, ResendCounts, RetryMark, line_digest};
 
 use storescope_bytes::store::{Store, StorePath};
 
@@ -22,7 +25,7 @@ pub const RECORD: &str = "incident.json";
 /// A capsule of the store as it was, and the names behind its aliases.
 pub const CAPSULE: &str = "before.zip";
 pub const NAMES: &str = "before.names.json";
-/// The startup after the first repair, for the picture.
+/// The result after the first repair.
 pub const REPAIRED: &str = "after.msgpack";
 pub const RESEND: &str = "resend.jsonl";
 /// The resend program appends the digest of each line that it has sent.

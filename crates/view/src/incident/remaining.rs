@@ -1,10 +1,10 @@
 //! The steps that are left once the incident folder exists, and any repair is done.
 
-use super::{IncidentRecord, LOST, RESEND, program_name};
-use crate::summary::{DescribedStep, ShellCommand, StepPurpose, step};
+use super::{IncidentRecord, LOST, Period, RESEND, program_name};
+use crate::summary::{DescribedStep, ShellCommand, StepPurpose, join_clauses, step};
 use storescope_language::escape::shell_word;
-use storescope_language::{Language, keys};
-use storescope_model::facts;
+use storescope_language::{Language, Sentence, keys};
+use storescope_model::{Facts, facts};
 
 /// Continues the `advised` steps for the store as it was. With the path of the `folder`, the step
 /// that sends the messages has its command.
@@ -15,7 +15,9 @@ pub fn remaining_steps(
     language: Language,
 ) -> Vec<DescribedStep> {
     let follows_advice = matches!(record.starts.as_slice(), [only] if only.is_advised);
-    let mut parts = advised.rsplit(|step| step.purpose == StepPurpose::Repair);
+    // Nothing shows whether a script has been run.
+    let is_scripted = record.starts.iter().any(|start| start.is_scripted);
+    let mut parts = advised.rsplit(|step| step.purpose == StepPurpose::Repair && !is_scripted);
     let mut steps = parts
         .next()
         .filter(|_| follows_advice)
@@ -76,6 +78,9 @@ fn steps_for_lists(
     });
     let others = [
         earlier,
+        // The repair of all nodes prints these files itself.
+        for_count(keys::CLOSING_STEP_ON_HOSTS, record.exported_on_hosts, "")
+            .filter(|_| folder.is_none()),
         for_count(
             keys::CLOSING_STEP_HELD,
             record.total(|it| it.exported.held),
@@ -85,7 +90,10 @@ fn steps_for_lists(
             keys::CLOSING_STEP_GONE,
             record.total(|it| it.gone.saturating_sub(it.gone_consumed)),
             &lost,
-        ),
+        )
+        // The steps for a cluster's nodes cover the rows that have no period here.
+        .filter(|_| !record.is_of_cluster || !record.destroyed_periods.is_empty()),
+        step_for_periods(record, language),
     ];
     let others = others
         .into_iter()
@@ -106,4 +114,32 @@ fn steps_for_lists(
     steps
         .map(|step| DescribedStep { purpose, ..step })
         .collect()
+}
+
+/// A producer cannot find a message by its offset, so the destroyed ones get their periods.
+fn step_for_periods(record: &IncidentRecord, language: Language) -> Option<Sentence> {
+    /// More periods than these are given as one.
+    const MAX_PERIODS: usize = 5;
+    let mut periods = record.destroyed_periods.clone();
+    let all = periods.iter().copied().reduce(Period::with)?;
+    if periods.len() > MAX_PERIODS {
+        periods = vec![all];
+    }
+    let describe = |period: Period| {
+        let ends = [("since", period.since), ("until", period.until)].into_iter();
+        let facts: Facts = ends
+            .filter_map(|(name, time)| Some((name.into(), time?.into())))
+            .collect();
+        let key = period
+            .until
+            .map_or(keys::CLOSING_SENT_AFTER, |_| keys::CLOSING_SENT_UNTIL);
+        language.plain(key, &facts)
+    };
+    let periods = join_clauses(periods.into_iter().map(describe).collect(), language);
+    let key = if record.has_unlisted_losses() {
+        keys::CLOSING_STEP_UNLISTED
+    } else {
+        keys::CLOSING_STEP_KEYLESS
+    };
+    Some(language.sentence(key, &facts! { periods = periods }))
 }

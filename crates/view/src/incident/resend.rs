@@ -33,7 +33,15 @@ impl ResendCounts {
     }
 }
 
+/// The property of an exported line which shows that one group was retrying the message.
+#[derive(Default, Deserialize)]
+pub struct RetryMark {
+    #[serde(rename = "RETRY_TOPIC")]
+    pub retry_topic: Option<IgnoredAny>,
+}
+
 /// The digests of the lines that need no sending.
+#[derive(Default)]
 pub struct Journal<'t> {
     pub sent: HashSet<&'t str>,
     /// A later repair has saved these messages.
@@ -49,12 +57,8 @@ impl Journal<'_> {
             received: Option<IgnoredAny>,
             transaction: Option<IgnoredAny>,
             compressed: Option<IgnoredAny>,
-            properties: Option<Properties>,
-        }
-        #[derive(Deserialize)]
-        struct Properties {
-            #[serde(rename = "RETRY_TOPIC")]
-            retry_topic: Option<IgnoredAny>,
+            #[serde(default)]
+            properties: RetryMark,
         }
         let labels: Labels = serde_json::from_str(line)?;
         let (digest, counts) = (line_digest(line), &mut record.topic(&labels.topic).exported);
@@ -67,7 +71,7 @@ impl Journal<'_> {
         } else if labels.received.is_some() {
             &mut counts.received
         } else {
-            let is_retry = labels.properties.is_some_and(|it| it.retry_topic.is_some());
+            let is_retry = labels.properties.retry_topic.is_some();
             counts.retries = counts.retries.saturating_add(is_retry.into());
             &mut counts.pending
         };

@@ -203,4 +203,6 @@ pub struct CapsuleSummary {
     pub has_restored_names: bool,
     /// See [`crate::capsule::choices`].
     pub choices: String,
+    /// True if its incident folder has the result after the repair.
+    pub has_repaired_result: bool,
 }

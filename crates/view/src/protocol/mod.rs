@@ -19,5 +19,5 @@ mod queries;
 
 pub use chunking::{CHUNK_ITEMS, OutcomeChunk};
 pub use messages::{BUILD, CapsuleSummary, Request, Response, StoreSummary, TrailingZeroOffsets};
-pub use queries::{Answer, OutcomeDetail, Question, SearchProgress};
+pub use queries::{Answer, MissingKeys, OutcomeDetail, Question, SearchProgress};
 pub use storescope_model::contents::InspectedBytes;

@@ -7,6 +7,7 @@ use crate::report::loss_export::ExportFormat;
 use crate::report::script::Script;
 use crate::report::{Figure, ReportOptions};
 use crate::results::overview::Overview;
+use crate::results::sent_keys::SentKeys;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use storescope_bytes::store::find::SearchResult;
@@ -230,6 +231,11 @@ pub enum Question {
         filter: Box<LossFilter>,
         lines: ExportFormat,
     },
+    /// Compares a producer's record with what consumers can read, and exports the rest as CSV.
+    Sent { sent: SentKeys, language: Language },
+    /// Exports the incident folder of the advised steps as a .zip file. `program` is the source of
+    /// the broker's resend program. The answer is [`Answer::Archive`].
+    Incident { program: String, language: Language },
     /// Asks about the store after the advised repair. The answer is that of the inner question.
     /// `Losses`, `LostTopics` and `LossLines` cover only the user messages that stay lost.
     AfterRepair(Box<Question>),
@@ -302,6 +308,8 @@ impl Question {
             | Self::Messages { .. }
             | Self::RowLines(_)
             | Self::Znodes
+            | Self::Sent { .. }
+            | Self::Incident { .. }
             | Self::Link { .. } => StoreSnapshotPoint::AfterReput,
             // These questions repeat the startup or its loss analysis. Only the worker that ran the
             // recovery has the necessary state.
@@ -390,6 +398,8 @@ pub enum Answer {
     LostTopics(Result<Vec<LostTopic>, ReadError>),
     /// The download URL of the exported list of lost messages.
     LossLines(Result<String, String>),
+    /// The download URL of the missing messages, and what to show of them.
+    Sent(Result<(String, MissingKeys), String>),
     StepsOf(Vec<Step>),
     LogWindow(Result<Box<LogWindow>, ReadError>),
     SliceTotals(Result<Vec<TopicTotals>, ReadError>),
@@ -403,6 +413,7 @@ impl Answer {
         if let Self::Archive(Ok(address))
         | Self::LossLines(Ok(address))
         | Self::Messages(Ok((address, _)))
+        | Self::Sent(Ok((address, _)))
         | Self::Script(Ok((_, address)))
         | Self::Capsule(Ok((address, _))) = self
         {
@@ -416,4 +427,13 @@ impl Answer {
 pub struct SearchProgress {
     pub rows: u64,
     pub read: LogScanProgress,
+}
+
+/// The messages of a producer's record that no consumer can read, in words.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MissingKeys {
+    pub count: usize,
+    pub notes: Vec<String>,
+    /// One line for each of the first messages.
+    pub first: Vec<String>,
 }

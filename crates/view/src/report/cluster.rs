@@ -26,7 +26,7 @@ use storescope_model::facts;
 /// Renders the report of all nodes of a comparison.
 pub fn cluster_report(mut cluster: SharedCluster, options: &ReportOptions) -> String {
     if !options.with_names {
-        redact_comparison(&mut cluster.comparison);
+        redact_comparison(&mut cluster.comparison, &mut Aliases::default());
     }
     let (comparison, language) = (&cluster.comparison, options.language);
     let past = cluster.startup.past_notice(language);
@@ -64,7 +64,10 @@ pub fn cluster_report(mut cluster: SharedCluster, options: &ReportOptions) -> St
 
 /// Replaces the names of hosts and topics. A node has already put its own problems into words, with
 /// and without its names. Returns the real name for each alias.
-pub(crate) fn redact_comparison(comparison: &mut ReplicaComparison) -> AliasTable {
+pub(crate) fn redact_comparison(
+    comparison: &mut ReplicaComparison,
+    aliases: &mut Aliases,
+) -> AliasTable {
     let mut table = AliasTable::new();
     let problems = comparison
         .nodes
@@ -94,8 +97,7 @@ pub(crate) fn redact_comparison(comparison: &mut ReplicaComparison) -> AliasTabl
             });
         }
     }
-    let mut aliases = Aliases::default();
-    rename_logs(comparison, &mut aliases);
+    rename_logs(comparison, aliases);
     table.extend(aliases.table());
     table
 }
@@ -195,7 +197,7 @@ fn blocks(
 }
 
 /// Returns the lines below the title, as in the report of one node.
-fn metadata(
+pub(super) fn metadata(
     comparison: &ReplicaComparison,
     incident: &ClusterIncident,
     options: &ReportOptions,

@@ -5,8 +5,8 @@
 //! | `first_page` | what happened, what it costs and what to do, for any reader |
 //! | `operator` | the commands, the plan and the basis |
 //! | `appendix`, [`consequences`] | losses, consumers, plans, findings, steps, files and settings |
-//! | `closing` | the report of an incident folder |
 //! | `cluster` | the report of several nodes |
+//! | `closing` | the report of an incident folder |
 //! | `document` | the blocks that the first page and the appendix consist of |
 //! | `html`, `markdown` | lay out the blocks |
 //! | `picture` | the diagrams as SVG |
@@ -38,7 +38,7 @@ mod picture;
 mod saved_picture;
 pub mod script;
 
-pub use closing::{advised_steps, closing_report};
+pub use closing::{IncidentSubject, advised_steps, closing_report};
 pub use cluster::cluster_report;
 pub(crate) use cluster::{redact_comparison, restore_comparison};
 pub use picture::Figure;

@@ -10,6 +10,7 @@
 //! | [`groups`] | Which consumer groups need attention. |
 //! | [`export`] | The result of exporting messages. |
 //! | [`losses`] | Lost messages, one by one and as totals. |
+//! | [`sent_keys`] | A producer's own record of its messages. |
 //! | [`plans`] | Repair plans and their side effects. |
 //! | [`downloads`] | Whether a repair can be had as a script, or as a copy. |
 //! | [`startup_time`] | How long startup takes. |
@@ -28,5 +29,6 @@ pub mod overview;
 pub mod plans;
 pub mod preview;
 pub mod reconcile;
+pub mod sent_keys;
 pub mod startup_time;
 pub(crate) mod verdict;

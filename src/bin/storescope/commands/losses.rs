@@ -7,7 +7,7 @@ use crate::exit::{EXIT_OK, fail};
 use crate::input::open_store;
 use crate::output_options::KeptOutputOption;
 use crate::progress::with_streaming_progress;
-use crate::sent_keys::SentKeys;
+use crate::sent_keys::{print_missing, read_sent};
 use crate::store_options::StoreArgs;
 use crate::terminal::{ResultWriter, queue_note};
 use std::path::PathBuf;
@@ -70,7 +70,7 @@ impl LossesArgs {
         let sent = self
             .sent
             .as_deref()
-            .map(|path| SentKeys::read(path, language))
+            .map(|path| read_sent(path, language))
             .transpose()?;
         args.output = self.output.admit(&args)?;
         let analysis = open_store(&mut args)?;
@@ -82,7 +82,7 @@ impl LossesArgs {
                 }
                 Some(sent) if outcome.end.is_loaded() => {
                     let format = (export_format(&self), self.excel);
-                    sent.print_missing(&args, analysis, format)
+                    print_missing(sent, &args, analysis, format)
                         .unwrap_or_else(|error| fail(&error))
                 }
                 _ => print_losses(&self, &args, analysis, outcome),

@@ -7,23 +7,26 @@ use super::{Folder, file_with, sync_folder};
 use crate::args::CommonArgs;
 use crate::clock::now_ms;
 use crate::exported_set::read_export;
-use crate::incident_place::read_record;
+use crate::incident_place::{folders_in, read_record};
 use crate::output_file::folder_of;
 use crate::progress::with_read_progress;
 use crate::unfinished_file::UnfinishedFile;
-use std::collections::{BTreeSet, HashSet};
+use std::collections::BTreeSet;
 use std::error::Error;
 use std::fs::DirBuilder;
-use std::io::{self, BufWriter, Write};
+use std::io::{self, BufWriter};
 use std::path::Path;
 use storescope_engine::Analysis;
 use storescope_engine::analysis::export::{ExportedLine, ExportedSet};
-use storescope_engine::analysis::incident::LossLists;
-use storescope_language::escape::escape_control;
-use storescope_model::result::losses::Loss;
+use storescope_engine::analysis::incident::{Listing, LossLists};
+use storescope_engine::analysis::incident_files::{Lists, NamedBytes};
+use storescope_engine::analysis::nodes::Listed;
+use storescope_language::Language;
+use storescope_model::contents::replicas::ReplicaComparison;
 use storescope_model::result::plan::Plan;
+use storescope_view::capsule;
+use storescope_view::cluster::shared::{ClusterStartup, SharedCluster};
 use storescope_view::incident::{self as files, IncidentRecord, RecordedStart, line_digest};
-use storescope_view::report::loss_export::{ExportFormat, spreadsheet_row};
 
 const KAFKA_PROGRAM: &str = include_str!("../../../../examples/resend/ResendKafka.java");
 const ROCKETMQ_PROGRAM: &str = include_str!("../../../../examples/resend/ResendRocketMq.java");
@@ -44,61 +47,155 @@ pub struct Draft {
     files: Vec<(&'static str, UnfinishedFile)>,
 }
 
-/// The two lists, which begin with the lines that the folder already has.
-struct Lists {
-    resend: BufWriter<UnfinishedFile>,
-    lost: BufWriter<UnfinishedFile>,
-    has_exports: bool,
-    /// The first three cells of each earlier row, which are its position.
-    listed: HashSet<String>,
-    written: io::Result<()>,
+type Result<T, E = Box<dyn Error>> = std::result::Result<T, E>;
+
+/// The record and the two lists, which begin with what the folder already has.
+pub struct Contents {
+    folder: Folder,
+    record: IncidentRecord,
+    lists: Lists<BufWriter<UnfinishedFile>>,
+    /// The messages that need no further line.
+    exported: ExportedSet,
+    /// True if a node of a cluster cannot list all that it has lost.
+    has_unlisted_losses: bool,
 }
 
-impl LossLists for Lists {
-    fn export(&mut self, line: &str) {
-        self.has_exports = true;
-        if self.written.is_ok() {
-            self.written = writeln!(self.resend, "{}", escape_control(line));
-        }
-    }
-
-    fn list(&mut self, loss: &Loss) {
-        let row = spreadsheet_row(loss);
-        if self.written.is_ok() && !self.listed.contains(&position_in(&row)) {
-            self.written = writeln!(self.lost, "{}", escape_control(&row));
-        }
-    }
-}
-
-fn position_in(row: &str) -> String {
-    row.split_inclusive(',').take(3).collect()
-}
-
-impl Lists {
-    /// Also adds the exported messages of `folder` to `exported`.
-    fn continuing(
+impl Contents {
+    /// The messages of the `earlier_exports` are left out, and so are those of other folders.
+    pub fn open(
         folder: &Folder,
-        scratch: &Path,
-        exported: &mut ExportedSet,
-    ) -> Result<Self, Box<dyn Error>> {
-        let header = format!("\u{feff}{}\n", ExportFormat::Csv.head().unwrap_or_default());
-        let rows = folder.read(files::LOST)?.unwrap_or(header.into_bytes());
-        let mut lists = Self {
-            resend: BufWriter::new(file_with(scratch, &[])?),
-            lost: BufWriter::new(file_with(scratch, &rows)?),
-            has_exports: false,
-            listed: String::from_utf8_lossy(&rows)
-                .lines()
-                .map(position_in)
-                .collect(),
-            written: Ok(()),
-        };
+        has_partitions: bool,
+        earlier_exports: &[String],
+        language: Language,
+    ) -> Result<Self> {
+        let mut record =
+            read_record(&folder.path)?.unwrap_or_else(|| IncidentRecord::new(has_partitions));
+        record.earlier_exports = earlier_exports.to_vec();
+        let mut exported = ExportedSet::default();
+        for path in earlier_exports {
+            read_export(path.as_ref(), &mut exported, language)?;
+        }
+        let new_file = || file_with(folder.nearest_existing(), &[]).map(BufWriter::new);
+        let rows = Some(folder.read_text(files::LOST)?).filter(|rows| !rows.is_empty());
+        let mut lists = Lists::new(new_file()?, new_file()?, rows);
         folder.for_each_line(files::RESEND, |line| {
             exported.insert_line(line);
             lists.export(line);
             Ok(())
         })?;
-        Ok(lists)
+        for other in folders_in(folder_of(&folder.path)) {
+            let (path, mut messages) = (other.join(files::RESEND), ExportedSet::default());
+            if other.file_name() != folder.path.file_name() && path.exists() {
+                read_export(&path, &mut messages, language)?;
+                lists.others.push((path.display().to_string(), messages));
+            }
+        }
+        Ok(Self {
+            folder: folder.clone(),
+            record,
+            lists,
+            exported,
+            has_unlisted_losses: false,
+        })
+    }
+
+    /// Adds an entry of a node's lists.
+    pub fn add(&mut self, entry: Listed) {
+        match entry {
+            Listed::Export(line)
+                if ExportedLine::parse(&line).is_none_or(|it| self.exported.insert(&it)) =>
+            {
+                self.lists.export(&line)
+            }
+            Listed::Export(_) => {}
+            Listed::Gone(loss) => self.lists.list(&loss),
+            Listed::Account {
+                record,
+                has_unlisted_losses,
+            } => {
+                self.record.add_node(*record);
+                self.has_unlisted_losses |= has_unlisted_losses;
+            }
+        }
+    }
+
+    pub fn has_exports(&self) -> bool {
+        self.lists.has_exports
+    }
+
+    /// Completes the folder of a repair of all nodes, whose undo files are in the folder `undo`.
+    pub fn into_draft_of_cluster(
+        mut self,
+        before: &ReplicaComparison,
+        undo: &Path,
+    ) -> Result<Draft> {
+        self.record.is_of_cluster = true;
+        // The steps for the nodes have everything since that time sent again.
+        if let Some(time) = before.resend_from_ms {
+            (self.record.destroyed_periods).retain(|period| period.since < Some(time));
+        }
+        self.record.add_start(RecordedStart {
+            is_advised: true,
+            undo_folder: Some(undo.display().to_string()),
+            has_unlisted_losses: self.has_unlisted_losses || before.resend_from_ms.is_some(),
+            ..self.folder.new_start()
+        });
+        let cluster = SharedCluster {
+            startup: ClusterStartup::default(),
+            comparison: before.clone(),
+            warnings: Vec::new(),
+        };
+        let (with_names, mut zip) = (false, Vec::new());
+        let names = capsule::cluster::write(cluster, with_names, None, &mut zip)?;
+        self.into_draft(vec![
+            (files::NAMES, names.unwrap_or_default().into_bytes()),
+            (files::CAPSULE, zip),
+        ])
+    }
+
+    fn into_draft(mut self, mut small: Vec<NamedBytes>) -> Result<Draft> {
+        let has_exports = self.lists.has_exports;
+        let lists = self.lists.finish(&mut self.record)?;
+        small.insert(0, (files::RECORD, self.record.to_json().into_bytes()));
+        if has_exports || !self.record.earlier_exports.is_empty() {
+            let has_partitions = self.record.has_partitions;
+            let program = if has_partitions {
+                KAFKA_PROGRAM
+            } else {
+                ROCKETMQ_PROGRAM
+            };
+            small.push((files::program_name(has_partitions), program.into()));
+        }
+        let mut files = Vec::new();
+        for (name, bytes) in small {
+            files.push((name, file_with(self.folder.nearest_existing(), &bytes)?));
+        }
+        for (name, list) in lists {
+            files.push((
+                name,
+                list.into_inner().map_err(io::IntoInnerError::into_error)?,
+            ));
+        }
+        Ok(Draft {
+            folder: self.folder,
+            files,
+        })
+    }
+}
+
+impl Folder {
+    /// Returns a folder on the same file system, in which to write files without names.
+    fn nearest_existing(&self) -> &Path {
+        let mut above = self.path.ancestors();
+        above.find(|it| it.is_dir()).unwrap_or(Path::new("."))
+    }
+
+    fn new_start(&self) -> RecordedStart {
+        RecordedStart {
+            time_ms: now_ms().unwrap_or(0),
+            state: self.state.clone(),
+            ..RecordedStart::default()
+        }
     }
 }
 
@@ -110,90 +207,44 @@ impl Draft {
         analysis: &Analysis,
         start: &IntendedStart<'_>,
     ) -> Result<Self, String> {
-        let files = Self::write_files(folder, args, analysis, start);
-        Ok(Self {
-            files: files.map_err(|error| format!("{}: {error}", folder.path.display()))?,
-            folder: folder.clone(),
-        })
+        Self::of_store(folder, args.language, analysis, start)
+            .map_err(|error| format!("{}: {error}", folder.path.display()))
     }
 
-    fn write_files(
+    fn of_store(
         folder: &Folder,
-        args: &CommonArgs,
+        language: Language,
         analysis: &Analysis,
         start: &IntendedStart<'_>,
-    ) -> Result<Vec<(&'static str, UnfinishedFile)>, Box<dyn Error>> {
-        let mut above = folder.path.ancestors();
-        let scratch = above.find(|it| it.is_dir()).unwrap_or(Path::new("."));
+    ) -> Result<Self> {
         let has_partitions = analysis.startup(&mut drop)?.outcome.broker.has_partitions();
-        let mut record =
-            read_record(&folder.path)?.unwrap_or_else(|| IncidentRecord::new(has_partitions));
-        record.address = address_of(analysis, has_partitions);
-        record
-            .earlier_exports
-            .clone_from(&analysis.invocation().earlier_exports);
-        let mut exported = ExportedSet::default();
-        for path in &record.earlier_exports {
-            read_export(path.as_ref(), &mut exported, args.language)?;
-        }
-        let mut lists = Lists::continuing(folder, scratch, &mut exported)?;
+        let earlier = &analysis.invocation().earlier_exports;
+        let mut contents = Contents::open(folder, has_partitions, earlier, language)?;
         let mut small = Vec::new();
-        if lists.has_exports {
+        if contents.has_exports() {
             small.push((
                 files::TO_BE_SAVED,
                 saved_lines(folder, analysis, start.plan)?.into_bytes(),
             ));
         }
-        let account = with_read_progress(|progress| {
-            analysis.list_incident(start.plan, (&mut record, &mut lists), exported, progress)
-        })?;
-        lists.written?;
-
-        let time_ms = now_ms().unwrap_or(0);
-        record.add_start(RecordedStart {
-            time_ms,
-            state: folder.state.clone(),
+        let recorded = RecordedStart {
             plan: start.index,
-            is_advised: Plan::best_local(analysis.plans(&mut drop)?) == Some(start.plan),
             undo_file: start
                 .undo
                 .map(|undo| path_from(&folder.path, undo))
                 .transpose()?,
-            has_unlisted_losses: account.has_unlisted_losses,
-            saved: account.saved,
-            ..RecordedStart::default()
-        });
-        small.insert(0, (files::RECORD, record.to_json().into_bytes()));
-        if record.starts.len() == 1 {
-            let (capsule, mut bytes) =
-                (analysis.capsule_of_advice(time_ms, &mut drop)?, Vec::new());
-            capsule.write(&mut bytes)?;
-            small.push((files::NAMES, capsule.table_as_json().into_bytes()));
-            small.push((files::CAPSULE, bytes));
-            small.push((
-                files::REPAIRED,
-                IncidentRecord::encode_startup(&account.startup)?,
-            ));
-        }
-        if lists.has_exports || !record.earlier_exports.is_empty() {
-            let program = if has_partitions {
-                KAFKA_PROGRAM
-            } else {
-                ROCKETMQ_PROGRAM
-            };
-            small.push((files::program_name(has_partitions), program.into()));
-        }
-        let mut written = Vec::new();
-        for (name, bytes) in small {
-            written.push((name, file_with(scratch, &bytes)?));
-        }
-        for (name, list) in [(files::RESEND, lists.resend), (files::LOST, lists.lost)] {
-            written.push((
-                name,
-                list.into_inner().map_err(io::IntoInnerError::into_error)?,
-            ));
-        }
-        Ok(written)
+            ..folder.new_start()
+        };
+        let listing = Listing {
+            record: &mut contents.record,
+            lists: &mut contents.lists,
+            earlier: std::mem::take(&mut contents.exported),
+            partitions: None,
+        };
+        small.extend(with_read_progress(|progress| {
+            analysis.record_incident(start.plan, recorded, listing, progress)
+        })?);
+        contents.into_draft(small)
     }
 
     /// Creates the folder if it is new, and gives each file its name.
@@ -215,11 +266,7 @@ impl Draft {
 
 /// Returns the digests of the folder's exported lines whose messages `plan`, or an earlier repair,
 /// saves.
-fn saved_lines(
-    folder: &Folder,
-    analysis: &Analysis,
-    plan: &Plan,
-) -> Result<String, Box<dyn Error>> {
+fn saved_lines(folder: &Folder, analysis: &Analysis, plan: &Plan) -> Result<String> {
     let [before, after] = with_read_progress(|progress| analysis.intact_losses(plan, progress))?;
     let earlier = folder.read_text(files::SAVED)?;
     let (earlier, mut saved) = (earlier.lines().collect::<BTreeSet<_>>(), String::new());
@@ -244,25 +291,4 @@ fn path_from(folder: &Path, file: &Path) -> io::Result<String> {
         .unwrap_or(&file)
         .to_string_lossy()
         .into_owned())
-}
-
-/// Returns the address that the broker's settings give to its clients.
-fn address_of(analysis: &Analysis, has_partitions: bool) -> Option<String> {
-    let setting = |key| analysis.options().any_setting(key).map(|it| it.trim());
-    if !has_partitions {
-        return setting("namesrvAddr")
-            .filter(|it| !it.is_empty())
-            .map(str::to_owned);
-    }
-    let mut listeners = setting("advertised.listeners")
-        .or(setting("listeners"))?
-        .split(',');
-    let address = listeners.find_map(|listener| listener.trim().strip_prefix("PLAINTEXT://"))?;
-    let lacks_host = address.starts_with(':') || address.starts_with("0.0.0.0:");
-    let port = address.rsplit(':').next()?;
-    Some(if lacks_host {
-        format!("localhost:{port}")
-    } else {
-        address.to_owned()
-    })
 }

@@ -11,22 +11,28 @@
 mod choice;
 mod draft;
 
-pub use draft::{Draft, IntendedStart};
+pub use choice::volatile_place;
+pub use draft::{Contents, Draft, IntendedStart};
 
 use crate::answer::Layout;
 use crate::args::CommonArgs;
 use crate::clock::now_ms;
 use crate::incident_place::{existing, read_record, state_of};
-use crate::input::open_first;
+use crate::input::{list_files, open_first};
 use crate::terminal::{discard_notes_after, note_count};
 use crate::unfinished_file::UnfinishedFile;
+use serde::de::DeserializeOwned;
 use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
+use storescope_engine::analysis::nodes::open_saved_cluster;
 use storescope_language::{Language, keys};
+use storescope_model::contents::replicas::ReplicaComparison;
 use storescope_model::facts;
-use storescope_view::incident::{self as files, IncidentRecord, Journal, RecordedStart};
-use storescope_view::report::{self, Format, Outcomes, ReportOptions};
+use storescope_view::incident::{
+    self as files, IncidentRecord, Journal, RecordedStart, RepairedResult,
+};
+use storescope_view::report::{self, IncidentSubject, ReportOptions};
 use storescope_view::summary::{DescribedStep, Invocation, StepPurpose};
 
 /// An incident folder, which need not exist yet.
@@ -41,6 +47,7 @@ pub struct Folder {
 pub struct Closing {
     pub path: PathBuf,
     pub has_losses: bool,
+    pub has_exports: bool,
     /// True if the broker is ready for its startup, which is among the `steps`.
     pub has_startup: bool,
     pub steps: Vec<DescribedStep>,
@@ -119,17 +126,33 @@ impl Folder {
         self.publish(name, file)
     }
 
-    /// Returns the store as it was, and the record with the counts of the lists and the journal.
-    pub fn open(&self, language: Language) -> Result<(Outcomes, IncidentRecord), String> {
-        let (outcomes, mut record) = self.open_uncounted(language)?;
+    /// Returns the store or the nodes, and the record with the counts of the lists and the journal.
+    pub fn open(&self, language: Language) -> Result<(IncidentSubject, IncidentRecord), String> {
+        let mut record = self.record()?;
         self.count(&mut record)?;
-        Ok((outcomes, record))
+        Ok((self.subject(&record, language)?, record))
     }
 
-    fn open_uncounted(&self, language: Language) -> Result<(Outcomes, IncidentRecord), String> {
+    fn record(&self) -> Result<IncidentRecord, String> {
         let absent = || self.describe(files::RECORD, io::Error::from(io::ErrorKind::NotFound));
-        let record = read_record(&self.path)?.ok_or_else(absent)?;
+        read_record(&self.path)?.ok_or_else(absent)
+    }
+
+    fn subject(
+        &self,
+        record: &IncidentRecord,
+        language: Language,
+    ) -> Result<IncidentSubject, String> {
         let path = self.path.join(files::CAPSULE);
+        let unusable = |why: String| self.describe(files::CAPSULE, why);
+        if record.is_of_cluster {
+            let saved = open_saved_cluster(list_files(&[path])?);
+            let saved = saved.unwrap_or_else(|| Err("not the capsule of a cluster".to_owned()));
+            return Ok(IncidentSubject::Cluster {
+                before: Box::new(saved.map_err(unusable)?.comparison),
+                after: self.result_after_repair()?,
+            });
+        }
         let args = CommonArgs {
             paths: vec![path.clone()],
             path,
@@ -140,24 +163,36 @@ impl Folder {
         let evidence = open_first(&args)?.evidence_for_output(false, &mut drop);
         // The user has not asked about the capsule.
         discard_notes_after(notes);
-        let evidence = evidence.map_err(|error| self.describe(files::CAPSULE, error))?;
+        let evidence = evidence.map_err(|error| unusable(error.to_string()))?;
         let is_repaired = record
             .starts
             .first()
-            .is_some_and(|it| it.undo_file.is_some());
-        let repaired = self.read(files::REPAIRED)?.filter(|_| is_repaired);
-        let repaired = repaired
-            .map(|bytes| IncidentRecord::decode_startup(&bytes))
-            .transpose();
-        let repaired = repaired.map_err(|error| self.describe(files::REPAIRED, error))?;
-        Ok(((evidence, repaired), record))
+            .is_some_and(RecordedStart::changes_files);
+        let repaired = self
+            .result_after_repair::<RepairedResult>()?
+            .filter(|_| is_repaired);
+        Ok(IncidentSubject::Store(Box::new((
+            evidence,
+            repaired.map(RepairedResult::into_startup),
+        ))))
+    }
+
+    fn result_after_repair<T: DeserializeOwned>(&self) -> Result<Option<T>, String> {
+        let result = self
+            .read(files::REPAIRED)?
+            .map(|bytes| files::decode_result(&bytes));
+        result
+            .transpose()
+            .map_err(|error| self.describe(files::REPAIRED, error))
+    }
+
+    /// Saves the comparison of the repaired nodes, from which the report takes the steps.
+    pub fn save_comparison(&self, after: &ReplicaComparison) -> Result<(), String> {
+        self.write(files::REPAIRED, &files::encode_result(after)?)
     }
 
     fn count(&self, record: &mut IncidentRecord) -> Result<(), String> {
-        record.count_saved();
-        for topic in record.topics.values_mut() {
-            (topic.gone, topic.gone_consumed, topic.exported) = Default::default();
-        }
+        record.count(&self.read_text(files::LOST)?);
         let (sent, saved) = (
             self.read_text(files::JOURNAL)?,
             self.read_text(files::SAVED)?,
@@ -166,15 +201,7 @@ impl Folder {
             sent: sent.lines().collect(),
             saved: saved.lines().collect(),
         };
-        self.for_each_line(files::RESEND, |line| Ok(journal.count(line, record)?))?;
-        for row in self.read_text(files::LOST)?.lines().skip(1) {
-            // A topic has no comma, but may be quoted for a spreadsheet.
-            let cell = row.split(',').next().unwrap_or_default();
-            let topic = record.topic(cell.trim_matches(['"', '=', '\'']));
-            topic.gone += 1;
-            topic.gone_consumed += u64::from(row.ends_with(",true"));
-        }
-        Ok(())
+        self.for_each_line(files::RESEND, |line| Ok(journal.count(line, record)?))
     }
 
     /// Makes the resend send the messages that a repair has saved, because that is reverted.
@@ -186,16 +213,16 @@ impl Folder {
     }
 
     /// Notes what has become of the store, writes the report, and returns the remaining steps.
-    /// `update` changes the record's starts.
     pub fn close(
         &self,
         args: &CommonArgs,
-        update: impl FnOnce(&mut [RecordedStart]),
+        update: impl FnOnce(&mut IncidentRecord),
     ) -> Result<Closing, String> {
         let language = args.language;
-        let (outcomes, mut record) = self.open_uncounted(language)?;
-        update(&mut record.starts);
-        let is_applied = |start: &RecordedStart| start.is_verified || start.undo_file.is_none();
+        let mut record = self.record()?;
+        let subject = self.subject(&record, language)?;
+        update(&mut record);
+        let is_applied = |start: &RecordedStart| start.is_verified || !start.changes_files();
         if record.starts.iter().any(|start| start.is_reverted) {
             self.forget_saved()?;
         } else if record.starts.last().is_some_and(is_applied)
@@ -204,31 +231,29 @@ impl Folder {
             self.write(files::SAVED, &digests)?;
         }
         self.count(&mut record)?;
-        record.add_state(&state_of(args)?.0);
+        // A repair of all nodes prints their steps itself.
+        let mut advised = Vec::new();
+        if let IncidentSubject::Store(outcomes) = &subject {
+            record.add_state(&state_of(args)?.0);
+            let invocation = Invocation {
+                incident: Some(existing(&self.path)),
+                ..crate::input::invocation_of_paths(args)
+            };
+            advised = report::advised_steps(outcomes.0.clone(), &invocation, language);
+        }
         self.write(files::RECORD, record.to_json().as_bytes())?;
 
         let folder = self.path.to_string_lossy();
-        let invocation = Invocation {
-            incident: Some(existing(&self.path)),
-            ..crate::input::invocation_of_paths(args)
-        };
-        let advised = report::advised_steps(outcomes.0.clone(), &invocation, language);
         let steps = files::remaining_steps(&advised, &record, Some(&folder), language);
         let closing = Closing {
             path: self.path.clone(),
             has_losses: record.has_losses(),
+            has_exports: record.total(|topic| topic.exported.total()) > 0,
             has_startup: steps.iter().any(|step| step.starts_broker),
             steps,
         };
-        let options = ReportOptions {
-            format: Format::Html,
-            language,
-            made_ms: now_ms(),
-            with_names: false,
-            words: Default::default(),
-            picture: None,
-        };
-        let report = report::closing_report((outcomes, record), &options);
+        let options = ReportOptions::for_incident_folder(language, now_ms());
+        let report = report::closing_report((subject, record), &options);
         self.write(files::REPORT, report.as_bytes())?;
         Ok(closing)
     }

@@ -10,7 +10,7 @@ use storescope_engine::cluster::peer::{Reply, Request};
 /// The program on a node first prints a line with this word and [`PROTOCOL`].
 pub const GREETING: &str = "storescope-node ";
 /// It must change with any of these messages.
-pub const PROTOCOL: &str = "5";
+pub const PROTOCOL: &str = "6";
 
 #[derive(Serialize, Deserialize)]
 pub enum Order {

@@ -36,11 +36,12 @@ use storescope_view::browse::message_export::MessageExport;
 use storescope_view::cluster::shared::SharedCluster;
 use storescope_view::compare::side_by_side::RecoveryComparison;
 use storescope_view::course;
-use storescope_view::protocol::{Answer, Question, SearchProgress};
+use storescope_view::protocol::{Answer, MissingKeys, Question, SearchProgress};
 use storescope_view::report::loss_export::ExportFormat;
 use storescope_view::report::script::Script;
 use storescope_view::report::{Figure, ReportOptions};
 use storescope_view::results::overview::Overview;
+use storescope_view::results::sent_keys::SentKeys;
 
 /// A query for a worker. Each query is sent as a [`Question`] variant, and the documentation of
 /// that variant explains what it asks for.
@@ -225,6 +226,10 @@ queries! {
     ExportNodeMessages { options: Box<RecoveryOptions>, export: (usize, MessageExport), earlier: Vec<(usize, MessageExport)> }
         = Question::NodeMessages { options, export, earlier }
         => Answer::Messages(Result<(String, ExportSummary), String>);
+    ExportIncident { program: String, language: Language } = Question::Incident { program, language }
+        => Answer::Archive(Result<String, String>);
+    CompareSent { sent: SentKeys, language: Language } = Question::Sent { sent, language }
+        => Answer::Sent(Result<(String, MissingKeys), String>);
     ExportZnodes = Question::Znodes
         => Answer::Znodes(Result<String, String>);
     SaveRows { filter: Box<Filter> } = Question::RowLines(filter)

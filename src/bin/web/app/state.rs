@@ -264,6 +264,11 @@ impl LoadedStore {
         (self.summary.capsule.as_ref()).is_none_or(|capsule| capsule.is_whole)
     }
 
+    /// Returns true if the startup after the repair can be simulated, or an incident folder has it.
+    pub fn knows_repaired_state(&self) -> bool {
+        (self.summary.capsule.as_ref()).is_none_or(|it| it.is_whole || it.has_repaired_result)
+    }
+
     /// Returns false for a redacted capsule, which has no bytes of the store at all.
     pub fn has_any_bytes(&self) -> bool {
         (self.summary.capsule.as_ref()).is_none_or(|capsule| capsule.is_whole || capsule.with_names)

@@ -16,6 +16,7 @@ mod edited;
 mod essays;
 mod explain;
 mod first_screen;
+mod incident;
 mod interaction;
 mod kafka;
 mod kafka_views;

@@ -267,18 +267,13 @@ fn the_preview_shows_the_report_with_the_timeline_view_that_the_author_adds() ->
 #[test]
 fn the_list_for_producers_omits_what_the_repair_saves() -> Result<()> {
     let store = stores::recorded("advice/operations", "rocketmq-page-and-empty-files")?;
-    let folder = e2e::TempDir::new("remaining", |_| {})?;
     let browser = open()?;
-    let downloads = json!({ "behavior": "allow", "downloadPath": folder.0 });
-    browser.cdp("Browser.setDownloadBehavior", &downloads)?;
     browser.drop_store(&store.0)?;
     browser.advice()?;
-    browser.click("#save-remaining")?;
-    let list = folder.0.join("lost-messages.csv");
-    browser.wait_for("the list", |_| {
-        Ok(list.metadata().is_ok_and(|file| file.len() > 0))
-    })?;
-    assert_eq!(std::fs::read_to_string(list)?.lines().skip(1).count(), 5);
+    let folder = crate::incident::save_folder(&browser)?;
+    let list = std::fs::read_to_string(folder.0.join("lost.csv"))?;
+    let export = std::fs::read_to_string(folder.0.join("resend.jsonl"))?;
+    assert_eq!(list.lines().skip(1).count() + export.lines().count(), 5);
 
     browser.show("losses")?;
     browser.wait_for_element("#lost-after-steps")?;

@@ -42,7 +42,7 @@ pub struct RepairArgs {
     #[arg(long)]
     in_place: bool,
     /// With --in-place: save those in this folder [default: a new one here]
-    #[arg(long, value_name = "DIR", conflicts_with = "all_nodes")]
+    #[arg(long, value_name = "DIR")]
     incident: Option<PathBuf>,
     /// With --in-place: put the undo file here, and the folder beside it
     #[arg(long, value_name = "FILE", hide_short_help = true)]
@@ -119,7 +119,11 @@ impl RepairArgs {
                 "--all-nodes applies each node's advised repair; --plan is for one node".to_owned(),
             );
         }
-        Ok(super::all_nodes::run(&args, &mode))
+        Ok(super::all_nodes::run(
+            &args,
+            &mode,
+            self.incident.as_deref(),
+        ))
     }
 
     fn mode(&self) -> Result<Mode, String> {

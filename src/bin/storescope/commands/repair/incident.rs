@@ -6,7 +6,7 @@ use super::in_place::SavedRepair;
 use super::target::named_folders;
 use crate::args::CommonArgs;
 use crate::incident::{Closing, Draft, Folder, IntendedStart};
-use crate::incident_place::{folders_in, is_incident_folder, read_record};
+use crate::incident_place::{folders_in, is_incident_folder, is_same_file, read_record};
 use crate::output_file::folder_of;
 use crate::store_writer::Error;
 use crate::terminal::queue_note;
@@ -84,7 +84,8 @@ fn close(
     args: &CommonArgs,
     update: impl FnOnce(&mut [RecordedStart]),
 ) -> Option<Closing> {
-    let closed = is_incident_folder(&folder.path).then(|| folder.close(args, update))?;
+    let closed = is_incident_folder(&folder.path)
+        .then(|| folder.close(args, |record| update(&mut record.starts)))?;
     closed.inspect_err(|error| queue_note(error)).ok()
 }
 
@@ -128,15 +129,13 @@ pub struct RecordedRepair {
 impl RecordedRepair {
     /// Finds the folder of `repair`. `typed` is the value of `--revert`.
     pub fn find(typed: &Path, repair: &SavedRepair) -> Option<Self> {
-        let undo = repair.undo.path().canonicalize().ok()?;
         let beside = folder_of(repair.undo.path());
         let named = repair.promise.incident_folder.iter().map(PathBuf::from);
         let places = [typed, beside].map(Path::to_owned).into_iter().chain(named);
         places.chain(folders_in(beside)).find_map(|folder| {
             let starts = read_record(&folder).ok()??.starts;
             let mut files = starts.into_iter().filter_map(|start| start.undo_file);
-            let is_this =
-                |file: &String| folder.join(file).canonicalize().is_ok_and(|it| it == undo);
+            let is_this = |file: &String| is_same_file(&folder.join(file), repair.undo.path());
             Some(Self {
                 undo_file: files.find(is_this)?,
                 folder: Folder::at(&folder),

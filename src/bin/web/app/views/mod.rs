@@ -154,7 +154,7 @@ impl ViewProps {
 
     /// Returns true while a repair is advised whose simulation has not arrived.
     pub fn awaits_repair(&self) -> bool {
-        self.repaired.is_none() && self.has_repair() && self.loaded.has_file_contents()
+        self.repaired.is_none() && self.has_repair() && self.loaded.knows_repaired_state()
     }
 
     /// Returns the state that the route names, if the store has it.

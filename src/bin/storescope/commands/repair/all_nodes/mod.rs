@@ -1,7 +1,8 @@
 //! `repair --all-nodes` makes the logs of a cluster equal, and applies each node's own repair.
 //!
 //! Every node, also a local one, has a process of its own (`agent`), which stages its changes and
-//! writes them (`change`). This module keeps those in step, and `report` prints the result.
+//! writes them (`change`). This module keeps those in step, `incident` saves what stays lost, and
+//! `report` prints the result.
 //!
 //! No store is marked or changed until every node has saved its undo file. A later run therefore
 //! either finds neither and begins again, or can finish from those files alone. No mark is removed
@@ -9,6 +10,7 @@
 
 mod agent;
 mod change;
+mod incident;
 mod report;
 
 pub use agent::serve;
@@ -18,10 +20,12 @@ use super::interruption::{self, print_failure};
 use crate::args::CommonArgs;
 use crate::commands::replicas;
 use crate::exit::{EXIT_NEEDS_ATTENTION, fail, usage_error};
+use crate::incident::Draft;
 use crate::nodes::link::Link;
 use crate::nodes::messages::{Answer, Change, Members, Order, RepairRecord};
 use crate::nodes::open::{explain, failure};
 use crate::progress::with_copy_progress;
+use incident::ClusterFolder;
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::process::ExitCode;
@@ -33,7 +37,7 @@ use storescope_model::Fact;
 use storescope_model::contents::rows::Explanation;
 use storescope_model::facts;
 
-pub(super) fn run(args: &CommonArgs, mode: &Mode) -> ExitCode {
+pub(super) fn run(args: &CommonArgs, mode: &Mode, named: Option<&Path>) -> ExitCode {
     let folder = match mode {
         Mode::Copy(_) => {
             return usage_error("--all-nodes repairs in place; use --in-place --undo DIR");
@@ -49,6 +53,7 @@ pub(super) fn run(args: &CommonArgs, mode: &Mode) -> ExitCode {
     let mut cluster = Cluster {
         args,
         folder,
+        incident: ClusterFolder::new(args, named, folder),
         links: Vec::new(),
         records: BTreeMap::new(),
         was_changed: false,
@@ -74,6 +79,7 @@ pub(super) fn run(args: &CommonArgs, mode: &Mode) -> ExitCode {
 struct Cluster<'a> {
     args: &'a CommonArgs,
     folder: &'a Path,
+    incident: ClusterFolder<'a>,
     links: Vec<Link>,
     /// What the undo file of each node says, by the node's index.
     records: BTreeMap<usize, RepairRecord>,
@@ -116,7 +122,7 @@ impl Cluster<'_> {
 
     fn repair(&mut self) -> Result<ExitCode> {
         if self.was_changed {
-            self.change(&self.members_of_earlier_run()?, &Change::Complete)?;
+            self.change(&self.members_of_earlier_run()?, &Change::Complete, None)?;
         }
         let (peers, gone) = (&mut as_peers(&mut self.links), &self.args.nodes.gone);
         super::super::quick::show_for_nodes(self.args, peers)?;
@@ -125,19 +131,31 @@ impl Cluster<'_> {
             if ClusterDiagnosis::new(&before).is_refused() {
                 return Ok(report::refused(self.args, &before));
             }
-            with_copy_progress(|progress| {
-                equalizer.stage(&mut as_peers(&mut self.links), progress)
+            let draft = self.incident.draft(&before, |collect| {
+                with_copy_progress(|progress| {
+                    equalizer.stage(&mut as_peers(&mut self.links), collect, progress)
+                })
             })?;
             let stopped: Vec<_> = (0..self.links.len())
                 .filter(|node| !before.nodes[*node].running)
                 .collect();
-            self.change(&stopped, &Change::Repair(self.names_of(&stopped)))?;
+            self.change(
+                &stopped,
+                &Change::Repair(self.names_of(&stopped)),
+                Some(draft),
+            )?;
         }
         let mut after = equalizer.verify(&mut as_peers(&mut self.links))?;
         // The repaired files may no longer show the crash.
         after.resend_from_ms = before.resend_from_ms;
         let diagnosis = ClusterDiagnosis::new(&after);
-        match self.verify(&diagnosis) {
+        let verified = self.verify(&diagnosis);
+        let exports = self.records.values().flat_map(|record| &record.export);
+        let closing = self.incident.close(
+            verified.is_ok().then_some(&after),
+            exports.map(|(_, n)| n).sum(),
+        );
+        match verified {
             Ok(()) => {}
             Err(why) if self.links.iter().any(Link::is_broken) => return Err(why),
             Err(why) => return Ok(report::unverified(self.args, self.folder, &why)),
@@ -151,6 +169,7 @@ impl Cluster<'_> {
             self.folder,
             [&before, &after],
             &self.records,
+            closing,
         ))
     }
 
@@ -170,7 +189,8 @@ impl Cluster<'_> {
 
     fn revert(&mut self, is_forced: bool) -> Result<ExitCode> {
         let members = self.members_of_earlier_run()?;
-        self.change(&members, &Change::Revert { is_forced })?;
+        self.change(&members, &Change::Revert { is_forced }, None)?;
+        self.incident.note_reverted();
         self.finish(false)?;
         Ok(report::reverted(self.args, members.len()))
     }
@@ -201,9 +221,13 @@ impl Cluster<'_> {
     }
 
     /// Takes `nodes` through a change. None begins a stage before all have finished the one before.
-    fn change(&mut self, nodes: &[usize], change: &Change) -> Result<()> {
+    /// The `draft` of the incident folder is published once every node is able to begin.
+    fn change(&mut self, nodes: &[usize], change: &Change, draft: Option<Draft>) -> Result<()> {
         // They take their locks and make their checks, and then they save their undo files.
         self.order_all(nodes, || Order::Begin(change.clone()))?;
+        draft
+            .map_or(Ok(()), Draft::publish)
+            .map_err(|why| failure("storescope", why))?;
         self.order_all(nodes, || Order::Continue)?;
         let cause = self.args.language.text(keys::REPAIR_STOPPED_SIGNAL);
         let message = report::partly_changed(self.args, self.folder, cause);

@@ -4,6 +4,7 @@ use crate::args::CommonArgs;
 use crate::commands::cluster_screen::{ClusterScreen, invocation};
 use crate::commands::repair::interruption::print_failure;
 use crate::exit::{EXIT_NEEDS_ATTENTION, EXIT_OK, attention_status};
+use crate::incident::Closing;
 use crate::marks;
 use crate::nodes::messages::RepairRecord;
 use crate::nodes::open::explain;
@@ -71,6 +72,7 @@ pub fn repaired(
     folder: &Path,
     [before, after]: [&ReplicaComparison; 2],
     records: &Records,
+    closing: Option<Closing>,
 ) -> ExitCode {
     let mut screen = ClusterScreen::after_repair(args, after, folder);
     let language = screen.language;
@@ -117,6 +119,11 @@ pub fn repaired(
         }
         is_ready &= record.settings.is_empty() && record.export.is_none();
     }
+    if let Some(closing) = &closing {
+        done.push(step(Sentence::plain(&closing.location(language))));
+        screen.steps.extend(closing.steps.iter().cloned());
+        is_ready &= !closing.has_exports;
+    }
     done.push(DescribedStep {
         commands: vec![revert_command(args, folder)],
         ..text(keys::ALL_NODES_REVERT, facts! {})
@@ -127,7 +134,7 @@ pub fn repaired(
         let (export, exported) = record.export.clone().unzip();
         json!({ "node": node, "files": record.changed_files, "settings": record.settings, "export": export, "exported": exported.unwrap_or(0) })
     });
-    screen.print(status, json!({ "status": status, "verified": diagnosis.has_equal_logs(), "changes": changes.collect::<Vec<_>>() }))
+    screen.print(status, json!({ "status": status, "verified": diagnosis.has_equal_logs(), "changes": changes.collect::<Vec<_>>(), "incident": closing.map(|it| it.path) }))
 }
 
 pub fn reverted(args: &CommonArgs, nodes: usize) -> ExitCode {

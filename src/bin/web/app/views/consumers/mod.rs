@@ -28,7 +28,7 @@ pub fn ConsumerOffsetsView(props: &ViewProps) -> Html {
     let repaired = use_state(|| None);
     let is_empty = (props.loaded_consumer_offsets()).is_some_and(|it| it.groups.is_empty());
     let lacks_startup = is_empty && !props.loaded.outcome.end.is_loaded();
-    let shows_repaired = lacks_startup && props.has_repair() && props.loaded.has_file_contents();
+    let shows_repaired = lacks_startup && props.has_repair() && props.loaded.knows_repaired_state();
     let (queries, set_repaired) = (props.queries.after_repair(), repaired.setter());
     use_effect_with(shows_repaired, move |&is_wanted| {
         if is_wanted {

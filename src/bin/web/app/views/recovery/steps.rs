@@ -1,9 +1,9 @@
 //! What to do: the question, the steps with their commands, and the conditions.
 
 use super::export_button::ExportButton;
+use super::incident_button::IncidentButton;
 use super::problems::pin_class;
 use super::question::Question;
-use super::remaining_losses::RemainingLossesButton;
 use super::script_button::ScriptButton;
 use super::znodes_button::ZnodesButton;
 use crate::app::views::shell::workbench::Dialog;
@@ -15,7 +15,8 @@ use storescope_view::diagram::svg::text_width;
 use storescope_view::navigation::route::{StoreState, View};
 use storescope_view::results::groups::consumer_groups_under_plans;
 use storescope_view::summary::{
-    CommandEffect, DescribedStep, ShellCommand, Summary, describe_placeholders, step_exports,
+    CommandEffect, DescribedStep, ShellCommand, StepPurpose, Summary, describe_placeholders,
+    step_exports,
 };
 use yew::prelude::*;
 
@@ -113,6 +114,15 @@ fn runs(step: &DescribedStep, subcommand: &str) -> bool {
     (step.commands.iter()).any(|command| command.subcommand == Some(subcommand))
 }
 
+/// Returns true if the incident folder has what `step` lists or exports. It lacks an export that is
+/// only a reserve, and needs steps that end in a startup.
+fn saves_incident(steps: &[DescribedStep], step: &DescribedStep) -> bool {
+    let exports_other = |command: &ShellCommand| matches!(&command.effect, Some(CommandEffect::Export(export)) if export.file != "lost.jsonl");
+    step.purpose == StepPurpose::SaveLosses
+        && !step.commands.iter().any(exports_other)
+        && steps.iter().any(|it| it.starts_broker)
+}
+
 fn render_each_step(view: &ViewProps, summary: &Summary, steps: &[DescribedStep]) -> Html {
     let has_files = view.loaded.has_file_contents();
     let exports = step_exports(steps, view.message_filter_fields());
@@ -159,7 +169,11 @@ fn render_each_step(view: &ViewProps, summary: &Summary, steps: &[DescribedStep]
                 <div class="row">
                     { render_copy_button(view.language, &view.copy, &commands) }
                     { render_plan_button(view, step) }
-                    { for step.commands.iter().filter_map(export_button) }
+                    if has_files && saves_incident(steps, step) {
+                        <IncidentButton ..view.clone() />
+                    } else {
+                        { for step.commands.iter().filter_map(export_button) }
+                    }
                     { render_list_button(view, step) }
                     { render_only_copy_button(view, step) }
                 </div>
@@ -238,12 +252,8 @@ fn render_plan_button(view: &ViewProps, step: &DescribedStep) -> Option<Html> {
 
 /// Renders the button that does the work of `storescope losses`.
 fn render_list_button(view: &ViewProps, step: &DescribedStep) -> Option<Html> {
-    if !runs(step, "losses") {
+    if !runs(step, "losses") || step.commands.iter().any(ShellCommand::is_after_repair) {
         return None;
-    }
-    if step.commands.iter().any(ShellCommand::is_after_repair) {
-        let can_list = view.loaded.has_file_contents();
-        return can_list.then(|| html! { <RemainingLossesButton ..view.clone() /> });
     }
     let route = match view.route.state {
         StoreState::Repaired => view.route.in_state(StoreState::Started),

@@ -248,7 +248,7 @@ impl TimelineProps {
             Some(Err(why)) => {
                 return Some(language.plain(keys::STATE_FAILED, &facts! { why = why }));
             }
-            None if store.loaded.has_file_contents() => keys::STATE_WORKING,
+            None if store.loaded.knows_repaired_state() => keys::STATE_WORKING,
             None => keys::STATE_NOT_IN_CAPSULE,
         };
         (store.state() == StoreState::Repaired).then(|| language.text(key).to_owned())

@@ -3,6 +3,7 @@
 
 use super::filter;
 use super::loss_menus::render_menus;
+use super::sent::SentComparison;
 use crate::app::query;
 use crate::app::views::widgets::download;
 use crate::app::views::widgets::form::render_unknown_filter_terms;
@@ -168,6 +169,10 @@ impl Component for LostMessages {
                 </div>
                 if let Some(count) = count {
                     { self.render_toolbar(count, ctx) }
+                    if props.loaded.has_file_contents() {
+                        // The result is that of one side of the switch.
+                        <SentComparison key={u8::from(filter::is_after_steps(props))} ..props.clone() />
+                    }
                     if let Some(error) = &self.read_error {
                         <p class="say problem-inline" role="alert">
                             { describe_read_error(error, props.language) }
@@ -536,7 +541,7 @@ fn render_steps_switch(view: &ViewProps) -> Html {
         }
     };
     html! {
-        if is_after || has_repair && view.loaded.has_file_contents() {
+        if is_after || has_repair && view.loaded.knows_repaired_state() {
             <span class="buttons">
                 { side("lost-as-it-is", keys::MESSAGES_AS_IT_IS, !is_after) }
                 { side("lost-after-steps", keys::RESULT_AFTER_STEPS, is_after) }
@@ -555,11 +560,16 @@ fn render_totals(count: &LossCount, view: &ViewProps) -> Html {
     html! { <p id="losses-sum">{ sentence::render_sentence(&totals) }</p> }
 }
 
-pub fn download_losses(url: &str, format: ExportFormat) -> DownloadState {
+fn download_losses(url: &str, format: ExportFormat) -> DownloadState {
     let name = match format {
         ExportFormat::Json => "lost-messages.jsonl",
         ExportFormat::Csv => "lost-messages.csv",
     };
+    download_once(url, name)
+}
+
+/// Downloads a worker's file, and then frees it.
+pub fn download_once(url: &str, name: &str) -> DownloadState {
     match download::download_url(url, name).and_then(|()| Url::revoke_object_url(url)) {
         Ok(()) => DownloadState::Saved,
         Err(error) => DownloadState::Failed(js::error_message(&error)),

@@ -9,6 +9,7 @@ pub mod filter;
 mod loss_menus;
 pub mod lost;
 mod save_button;
+mod sent;
 mod table;
 
 use super::consumed_by::ConsumedBy;
