@@ -8,8 +8,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Resumes the application with new traffic, pauses while xtask sends lost records again, and then
- * reads every partition from its start.
+ * Resumes the application with new traffic, pauses, and then reads every partition from its start.
  */
 final class Resume {
     private static final List<String> PLAIN_TOPICS = List.of("orders", "clicks", "events");
@@ -18,7 +17,7 @@ final class Resume {
     private Resume() {
     }
 
-    /** Takes the file for observations, the file for new traffic, and the number of records. */
+    /** Takes the files for observations and new traffic, and the new ids' number and prefix. */
     public static void main(String[] arguments) {
         Harness.runAndHalt(() -> {
             Events traffic = new Events(arguments[1]);
@@ -27,10 +26,10 @@ final class Resume {
             Drain drain = new Drain(new Events(arguments[0]));
             drain.awaitReplicas();
             if (count > 0) {
-                sendAll(traffic, count);
+                sendAll(traffic, count, arguments[3]);
                 Admin admin = Clients.admin();
                 for (Clients.Group group : Clients.GROUPS) {
-                    consume(admin, group);
+                    consume(admin, group, traffic);
                 }
             }
             Harness.pause("resumed");
@@ -40,16 +39,16 @@ final class Resume {
         });
     }
 
-    private static void sendAll(Events traffic, int count) {
+    private static void sendAll(Events traffic, int count, String prefix) {
         try (var plain = Clients.producer(Map.of());
             var transactional = Clients.producer(Map.of("transactional.id", "pay"))) {
             transactional.initTransactions();
             transactional.beginTransaction();
             for (int index = 0; index < count; index++) {
                 if (index % 4 < PLAIN_TOPICS.size()) {
-                    send(plain, traffic, PLAIN_TOPICS.get(index % 4), "new" + index);
+                    send(plain, traffic, PLAIN_TOPICS.get(index % 4), prefix + index);
                 } else {
-                    send(transactional, traffic, Clients.TRANSACTIONAL_TOPIC, "new" + index);
+                    send(transactional, traffic, Clients.TRANSACTIONAL_TOPIC, prefix + index);
                 }
             }
             transactional.commitTransaction();
@@ -67,7 +66,8 @@ final class Resume {
     }
 
     /** The group commits new offsets, which hide those that pointed past the end of a log. */
-    private static void consume(Admin admin, Clients.Group group) throws InterruptedException {
+    private static void consume(Admin admin, Clients.Group group, Events traffic)
+        throws InterruptedException {
         // The members from before the crash would otherwise block every commit for 45 s.
         Harness.require("the old members to leave", () -> {
             var description = admin.describeConsumerGroups(List.of(group.name())).all().get();
@@ -84,7 +84,8 @@ final class Resume {
                 .flatMap(topic -> consumer.partitionsFor(topic).stream())
                 .map(info -> new TopicPartition(info.topic(), info.partition())).toList());
             for (int poll = 0; poll < POLLS; poll++) {
-                consumer.poll(Duration.ofMillis(200));
+                consumer.poll(Duration.ofMillis(200))
+                    .forEach(record -> Clients.received(traffic, group, record));
             }
             consumer.commitSync();
         } catch (KafkaException error) {

@@ -3,8 +3,7 @@ import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.common.message.Message;
 
 /**
- * Resumes the application with new traffic, pauses while xtask sends lost messages again, and then
- * reads every queue from its start.
+ * Resumes the application with new traffic, pauses, and then reads every queue from its start.
  */
 final class Resume {
     private static final String[] TOPICS = {"Orders", "Pay", "Logs"};
@@ -14,7 +13,7 @@ final class Resume {
     private Resume() {
     }
 
-    /** Takes the file for observations, the file for new traffic, and the number of messages. */
+    /** Takes the files for observations and new traffic, and the new ids' number and prefix. */
     public static void main(String[] arguments) {
         Harness.runAndHalt(() -> {
             Clients.startNameServer();
@@ -24,10 +23,10 @@ final class Resume {
             int count = Integer.parseInt(arguments[2]);
             if (Layout.HAS_POWER_CUTS) {
                 // A group whose offset is past a queue's end skips what is sent before it connects.
-                send(startEarlyProducer(), traffic, count);
+                send(startEarlyProducer(), traffic, count, arguments[3]);
                 drain.resumeApplication();
             } else {
-                send(drain.resumeApplication(), traffic, count);
+                send(drain.resumeApplication(), traffic, count, arguments[3]);
             }
             Thread.sleep(SETTLE_MILLIS);
             Harness.pause("resumed");
@@ -46,11 +45,11 @@ final class Resume {
         return producer;
     }
 
-    private static void send(DefaultMQProducer producer, Events traffic, int count)
+    private static void send(DefaultMQProducer producer, Events traffic, int count, String prefix)
         throws Exception {
         for (int index = 0; index < count; index++) {
             String topic = TOPICS[index % TOPICS.length];
-            Message message = Clients.message(topic, "new" + index, 100 + index * 37 % 500);
+            Message message = Clients.message(topic, prefix + index, 100 + index * 37 % 500);
             traffic.write("send", message.getKeys(), topic, "plain", 0);
             SendResult result = producer.send(message);
             traffic.write("ack", message.getKeys(),

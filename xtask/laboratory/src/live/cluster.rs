@@ -132,16 +132,16 @@ impl<'a> Cluster<'a> {
         )
     }
 
-    /// Starts the example producer on a file of exported lines.
-    pub fn start_example(&self, lines: &Path) -> Result<Process> {
+    /// Starts the program that is beside the exported `lines` in an incident folder.
+    pub fn start_resend(&self, lines: &Path) -> Result<Process> {
         let address = match self.setup.broker {
             Broker::RocketMq => "127.0.0.1:9876",
             Broker::Kafka => "127.0.0.1:9092",
         };
-        let mut arguments = self.installation.example_arguments(self.folder);
+        let mut arguments = self.installation.resend_arguments(self.folder, lines);
         arguments.extend([address.into(), lines.display().to_string()]);
         self.sandbox
-            .start("java", &arguments, &self.folder.join("example.log"))
+            .start("java", &arguments, &self.folder.join("resend.log"))
     }
 
     /// Lets the other clients read what the Java client has saved in the folder `name`.

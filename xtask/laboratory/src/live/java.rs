@@ -181,8 +181,9 @@ impl Installation {
         })
     }
 
-    /// Returns the JVM arguments that run the example from its source, with only the broker's jars.
-    pub fn example_arguments(&self, folder: &Path) -> Vec<String> {
+    /// Returns the JVM arguments that run the program beside `lines`, with only the broker's jars.
+    pub fn resend_arguments(&self, folder: &Path, lines: &Path) -> Vec<String> {
+        let program = lines.with_file_name(self.example().file_name().unwrap_or_default());
         let home = folder.display();
         let mut arguments = FAST_STARTUP.map(String::from).to_vec();
         arguments.extend([
@@ -190,7 +191,7 @@ impl Installation {
             format!("-Duser.home={home}/home"),
             "-cp".into(),
             format!("{}/lib/*", self.folder.display()),
-            self.example().display().to_string(),
+            program.display().to_string(),
         ]);
         arguments
     }

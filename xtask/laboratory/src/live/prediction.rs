@@ -83,6 +83,8 @@ pub struct Advice {
 
 #[derive(Clone, Debug, Deserialize)]
 struct Step {
+    #[serde(default)]
+    sentence: String,
     command: Option<String>,
 }
 
@@ -104,6 +106,20 @@ impl Advice {
             it.strip_prefix("storescope ")
                 .filter(|it| it.starts_with("repair "))
         })
+    }
+
+    /// Returns the commands of the steps that save an incident folder, with or without a repair.
+    pub fn saving_commands(&self) -> Vec<String> {
+        let commands = self.steps.iter().filter_map(|it| it.command.clone());
+        let saves = |it: &String| it.contains(" --in-place") || it.contains(" --incident");
+        commands.filter(saves).collect()
+    }
+
+    /// Returns the sentences of the advice and of its steps, one on each line.
+    pub fn text(&self) -> String {
+        let steps = self.steps.iter().map(|step| &step.sentence);
+        let sentences = [&self.sentence].into_iter().chain(steps);
+        sentences.flat_map(|it| [it, "\n"]).collect()
     }
 
     /// Returns the commands of the steps that use the broker's own tools.

@@ -10,9 +10,10 @@
 //! | body length             | 84     | last offset delta | 23     |
 //! | body, topic, properties | 88     | records           | 61     |
 
-use super::files;
+use super::{events::Place, files};
 use crate::{Result, oracle::Broker};
 use std::{
+    collections::HashMap,
     fs,
     ops::Range,
     path::{Path, PathBuf},
@@ -64,6 +65,25 @@ pub struct LogFile {
     pub path: PathBuf,
     pub bytes: Vec<u8>,
     pub records: Vec<Record>,
+}
+
+/// Returns the time at which each message of a single node was stored, in Unix milliseconds. For
+/// Kafka, that is the latest time of its batch.
+pub fn store_times(broker: Broker, logs: &[LogFile]) -> HashMap<Place, i64> {
+    let field = match broker {
+        Broker::RocketMq => 56,
+        Broker::Kafka => 35,
+    };
+    let mut times = HashMap::new();
+    for log in logs {
+        for record in &log.records {
+            let bytes = log.bytes[record.bytes.start + field..].first_chunk();
+            let time = bytes.map_or(0, |&bytes| i64::from_be_bytes(bytes));
+            let places = (record.offsets.clone()).map(|offset| (record.queue.clone(), offset));
+            times.extend(places.map(|place| (place, time)));
+        }
+    }
+    times
 }
 
 /// Reads every log file of an undamaged store that has records.

@@ -159,7 +159,7 @@ pub fn run(
         sentences: answer.sentences(),
         tool_commands,
         early_commands,
-        exported: exported(hosts)?,
+        exported: exported(folder, hosts)?,
     })
 }
 
@@ -181,10 +181,15 @@ fn copy_to_empty_nodes(hosts: &[Host]) -> Result<()> {
     Ok(())
 }
 
-fn exported(hosts: &[Host]) -> Result<BTreeSet<String>> {
+/// The incident folder is in `folder`, and the export of a fork on its host.
+fn exported(folder: &Path, hosts: &[Host]) -> Result<BTreeSet<String>> {
     let mut ids = BTreeSet::new();
-    for host in hosts {
-        for line in cluster_advice::exported_lines(&host.home)?.lines() {
+    let mut places = Vec::from_iter(hosts.iter().map(|host| host.home.clone()));
+    for entry in fs::read_dir(folder)? {
+        places.extend(Some(entry?.path()).filter(|it| it.join("incident.json").exists()));
+    }
+    for place in places {
+        for line in cluster_advice::exported_lines(&place)?.lines() {
             ids.extend(export::id_of(&serde_json::from_str(line)?));
         }
     }

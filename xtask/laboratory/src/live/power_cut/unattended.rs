@@ -49,7 +49,7 @@ pub(super) fn run_trial(
     let cluster = Cluster::new(cut.setup, installation, folder)?.with_user(BROKER_USER);
     sandbox::give_to_broker(folder)?;
     thread::sleep(SHORTEST_OUTAGE.saturating_sub(cut.age()?));
-    let mut client = cluster.start_client("Resume", &[NEW_TRAFFIC_FILE, NEW_MESSAGES])?;
+    let mut client = cluster.start_client("Resume", &[NEW_TRAFFIC_FILE, NEW_MESSAGES, "new"])?;
     client.reach("ready")?;
 
     let program = path::absolute(program)?.display().to_string();

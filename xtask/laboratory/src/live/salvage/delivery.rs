@@ -71,7 +71,7 @@ impl Delivery {
     }
 }
 
-fn is_owed(message: &Message) -> bool {
+pub fn is_owed(message: &Message) -> bool {
     message.acknowledged_at.is_some()
         && matches!(
             message.state,

@@ -8,31 +8,33 @@ use base64::{Engine, prelude::BASE64_STANDARD};
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
 
+/// The producer skips a line that has one of these members.
+const SKIPPED: [&str; 3] = ["transaction", "received", "skip"];
+
 #[derive(Default)]
 pub struct Export {
     /// The input of the example producer, which still includes the lines that it must skip.
     pub text: String,
-    pub lines: usize,
-    pub undecided: usize,
     /// The ids of the messages that the producer will send.
     pub sent: BTreeSet<String>,
+    /// One group was retrying this many of them. The steps say that they can arrive twice.
+    pub retries: usize,
 }
 
 impl Export {
-    /// Adds the output of `storescope export`. The application is asked about each undecided
+    /// Adds the lines of `resend.jsonl`. The application is asked about each undecided
     /// transaction, and a line loses its `transaction` member if the application has committed.
     pub fn add(&mut self, output: &str, traffic: &Traffic) -> Result<()> {
         for text in output.lines() {
             let mut line: Map<String, Value> = serde_json::from_str(text)?;
             let id = id_of(&line).unwrap_or_default();
-            self.lines += 1;
-            self.undecided += usize::from(line.contains_key("transaction"));
             let state = traffic.messages.get(&id).map(|message| message.state);
             if matches!(state, Some(State::Committed | State::Deferred)) {
                 line.remove("transaction");
             }
-            if !line.contains_key("transaction") {
+            if !SKIPPED.iter().any(|&member| line.contains_key(member)) {
                 self.sent.insert(id);
+                self.retries += usize::from(text.contains(r#""RETRY_TOPIC":"#));
             }
             self.text += &format!("{}\n", Value::Object(line));
         }
@@ -61,10 +63,10 @@ mod tests {
             r#"{"keys":"a","transaction":"open"}"#,
             r#"{"keys":"b","transaction":"open"}"#,
             r#"{"key":"Yw=="}"#,
+            r#"{"keys":"d","received":true}"#,
         ];
         let mut export = Export::default();
         export.add(&lines.join("\n"), &traffic)?;
-        assert_eq!((export.lines, export.undecided), (3, 2));
         assert_eq!(Vec::from_iter(export.sent), ["a", "c"]);
         assert_eq!(export.text.matches("transaction").count(), 1);
         Ok(())

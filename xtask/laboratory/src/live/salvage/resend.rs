@@ -1,78 +1,104 @@
-//! One node is damaged, restarts and takes new traffic. Then its lost messages are exported and
-//! sent again.
+//! Takes an incident on one node to its end: the printed steps, the resend, new traffic, a clean
+//! restart and a last read. In half of the trials, the broker has already restarted and taken
+//! traffic when storescope is asked.
 
 use super::{
-    delivery::Delivery,
+    account::{Account, Fate},
+    delivery::{self, Delivery},
     export::Export,
     session::{self, Session},
+    steps::Remaining,
     truncation,
 };
 use crate::{
     Result,
     live::{
+        admin,
         cluster::{self, EVENTS_FILE},
         damage::{Damage, Target},
+        events::{Message, Observation, State, Traffic},
         evidence::Evidence,
         files,
+        judge::examples,
+        operator::Operator,
         prediction::Storescope,
         recording::Recording,
         records::{self, LogFile},
+        settings::Settings,
         table::Row,
     },
     oracle::Broker,
 };
 use fastrand::Rng;
+use serde_json::Value;
 use std::{
+    collections::{BTreeSet, HashSet},
     fs,
     path::{Path, PathBuf},
 };
 
 pub const HEADER: &[&str] = &[
     "damage",
-    "exported",
-    "undecided",
-    "reached a consumer",
+    "earlier truncation",
+    "sent again",
+    "kills",
     "duplicates",
-    "aborted, by the broker",
-    "truncation",
+    "received",
+    "listed",
+    "in a period",
 ];
+
+/// Each run of the broker has a folder of this name, with which its new messages' ids begin.
+const RUNS: [&str; 3] = ["early", "new", "last"];
 
 struct Trial<'a> {
     program: &'a Path,
     recording: &'a Recording<'a>,
     logs: Vec<LogFile>,
     folder: &'a Path,
-    /// The copies of the store from before the restart, and from after the new traffic.
-    before: PathBuf,
-    after: PathBuf,
-    /// The folder of the session.
-    run: PathBuf,
+    store: PathBuf,
+}
+
+/// What the operator has done.
+struct Incident {
+    remaining: Remaining,
+    export: Export,
+    kills: usize,
 }
 
 pub fn run(program: &Path, recording: &Recording, seed: u32) -> Row {
     let broker = recording.setup.broker;
     let folder = recording.setup_folder.join(format!("resend-{seed}"));
     let damage = match Damage::of(broker, seed) {
-        // The node would not start, and this trial is about a node that has.
+        // The node would not start without a repair.
         Damage::FlippedBit(Target::MetadataLog) => Damage::FlippedBit(Target::Message),
         other => other,
     };
     Row::of(recording.setup, seed, &folder, |row| {
         row.cells.push(damage.name());
+        recording.require_unexpired()?;
+        files::recreate(&folder)?;
         let trial = Trial {
             program,
             recording,
             logs: records::read_store(broker, &recording.store(0))?,
             folder: &folder,
-            before: folder.join("before"),
-            after: folder.join("after"),
-            run: folder.join("run"),
+            store: cluster::store_of(&folder, 0),
         };
-        let export = match trial.unchanged_export()? {
-            Some(export) => export,
-            None => trial.carry_out(damage, seed)?,
-        };
-        trial.judge(&export, row)
+        files::copy_store(&recording.store(0), &trial.store)?;
+        let detail = damage.apply(broker, &trial.store, &trial.logs, seed)?;
+        fs::write(folder.join("damage.txt"), detail)?;
+        let evidence = Evidence::collect(broker, &trial.logs, &trial.store, &recording.traffic)?;
+
+        let mut random = Rng::with_seed(seed.into());
+        match random.bool() {
+            true => trial.restart_unadvised(random.usize(40..600), row)?,
+            false => row.cells.push("not restarted".into()),
+        }
+        files::copy_store(&trial.store, &folder.join("asked"))?;
+        let incident = trial.carry_out_steps(random.usize(10..100))?;
+        trial.restart_and_read(&incident.remaining.settings)?;
+        trial.judge(&incident, &evidence, row)
     })
 }
 
@@ -81,97 +107,172 @@ impl Trial<'_> {
         self.recording.setup.broker
     }
 
-    /// Kafka erases what it truncates, so it needs the copy from before the restart too.
-    fn given(&self) -> Vec<&Path> {
-        match self.broker() {
-            Broker::RocketMq => vec![&self.after],
-            Broker::Kafka => vec![&self.before, &self.after],
-        }
-    }
-
-    fn ask(&self, store: &Path, command: &str, flag: &str) -> Result<String> {
-        let storescope = Storescope {
+    fn storescope(&self) -> Storescope<'_> {
+        let release = self.recording.setup.release_name();
+        Storescope {
             program: self.program,
-            store,
-            options: vec![
-                "--broker".into(),
-                self.recording.setup.release_name().into(),
-            ],
+            store: &self.store,
+            options: vec!["--broker".into(), release.into()],
             peers: Vec::new(),
-        };
-        storescope.call(command, &[flag])
-    }
-
-    fn export(&self) -> Result<Export> {
-        let mut export = Export::default();
-        for store in self.given() {
-            let output = self.ask(store, "export", "--lost")?;
-            export.add(&output, &self.recording.traffic)?;
         }
-        Ok(export)
     }
 
-    /// Returns the export if an earlier run has sent the same lines, so that no broker is needed.
-    fn unchanged_export(&self) -> Result<Option<Export>> {
-        let Ok(sent) = fs::read_to_string(self.run.join("sent.jsonl")) else {
-            return Ok(None);
-        };
-        Ok(Some(self.export()?).filter(|export| export.text == sent))
+    fn start<'s>(&'s self, run: &'s Path, messages: usize, own: &Settings) -> Result<Session<'s>> {
+        let mut session = Session::new(self.recording, run, messages)?;
+        let mut settings = session::settings_of(self.recording, self.folder, 0);
+        settings.extend(own.clone());
+        session.start([(0, settings)])?;
+        Ok(session)
     }
 
-    fn carry_out(&self, damage: Damage, seed: u32) -> Result<Export> {
-        self.recording.require_unexpired()?;
-        files::recreate(self.folder)?;
-        let store = cluster::store_of(self.folder, 0);
-        files::copy_store(&self.recording.store(0), &store)?;
-        let detail = damage.apply(self.broker(), &store, &self.logs, seed)?;
-        fs::write(self.folder.join("damage.txt"), detail)?;
-        files::copy_store(&store, &self.before)?;
-
-        let new_messages = Rng::with_seed(seed.into()).usize(40..600);
-        let mut session = Session::new(self.recording, &self.run, new_messages)?;
-        session.start([(0, session::settings_of(self.recording, self.folder, 0))])?;
+    /// Lets the damaged broker take traffic, and compares its truncations with those of `check`.
+    fn restart_unadvised(&self, new_messages: usize, row: &mut Row) -> Result<()> {
+        let (before, run) = (self.folder.join("damaged"), self.folder.join(RUNS[0]));
+        files::copy_store(&self.store, &before)?;
+        let mut session = self.start(&run, new_messages, &Settings::new())?;
         session.resume_application()?;
-        files::copy_store(&store, &self.after)?;
+        session.stop()?;
+        if self.broker() == Broker::RocketMq {
+            // By default, the broker writes its log beside the store.
+            let logs = self.folder.join("logs/rocketmqlogs");
+            fs::create_dir_all(&logs)?;
+            fs::copy(run.join("node0.log"), logs.join("store.log"))?;
+        }
 
-        let export = self.export()?;
-        let lines = self.run.join("lost.jsonl");
-        fs::write(&lines, &export.text)?;
-        session.send_again(&lines)?;
-        session.read_everything()?;
-        drop(session);
-        files::remove(&store)?;
-        fs::rename(lines, self.run.join("sent.jsonl"))?;
-        Ok(export)
+        let actual = truncation::actual(self.broker(), &self.logs, &before, &self.store)?;
+        let check = self.storescope().call("check", &["--json"])?;
+        fs::write(self.folder.join("check.json"), &check)?;
+        let verdict = truncation::judge(&actual, &truncation::reported(&check)?);
+        row.cells.push(verdict.clone().unwrap_or("wrong").into());
+        row.failures.extend(verdict.err());
+        Ok(())
     }
 
-    fn judge(&self, export: &Export, row: &mut Row) -> Result<()> {
-        let (broker, traffic) = (self.broker(), &self.recording.traffic);
-        // The first copy holds every recorded byte that any of the copies holds.
-        let evidence = Evidence::collect(broker, &self.logs, self.given()[0], traffic)?;
-        let delivery = Delivery::judge(
-            [traffic, &session::new_traffic(&self.run)?],
-            |id| evidence.survives(id),
-            export,
-            &session::observation(&self.run)?,
-            files::modified_millis(&self.run.join(EVENTS_FILE))?,
-        );
-        row.failures.extend(delivery.failures());
-        row.cells.extend([
-            export.lines.to_string(),
-            export.undecided.to_string(),
-            delivery.reached(),
-            delivery.duplicates.to_string(),
-            delivery.aborted_by_broker.to_string(),
-        ]);
+    fn carry_out_steps(&self, new_messages: usize) -> Result<Incident> {
+        let operator = Operator {
+            program: self.program,
+            setup: self.recording.setup,
+            node: 0,
+            recording: &self.recording.folder(),
+        };
+        let (storescope, prediction) = operator.consult(&self.store, self.folder)?;
+        let remaining = Remaining::after(&storescope, &prediction, &self.folder.join("desk"))?;
 
-        let actual = truncation::actual(broker, &self.logs, &self.before, &self.after)?;
-        let check = self.ask(&self.after, "check", "--json")?;
-        fs::write(self.folder.join("check.json"), &check)?;
-        match truncation::judge(&actual, &truncation::reported(&check)?) {
-            Ok(word) => row.cells.push(word.into()),
-            Err(failure) => row.failures.push(failure),
+        let run = self.folder.join(RUNS[1]);
+        let mut session = self.start(&run, new_messages, &remaining.settings)?;
+        let commands = &remaining.tool_commands;
+        admin::carry_out(&session.cluster, self.recording.setup, commands)?;
+        let (mut export, mut kills) = (Export::default(), 0);
+        if let Some(lines) = remaining.saved("resend.jsonl") {
+            export.add(&fs::read_to_string(&lines)?, &self.recording.traffic)?;
+            fs::write(&lines, &export.text)?;
+            kills = session.send_again(&lines)?;
         }
+        session.resume_application()?;
+        session.stop()?;
+        Ok(Incident {
+            remaining,
+            export,
+            kills,
+        })
+    }
+
+    fn restart_and_read(&self, settings: &Settings) -> Result<()> {
+        let run = self.folder.join(RUNS[2]);
+        let mut session = self.start(&run, 0, settings)?;
+        session.resume_application()?;
+        session.read_everything()?;
+        session.stop()
+    }
+
+    fn judge(&self, incident: &Incident, evidence: &Evidence, row: &mut Row) -> Result<()> {
+        let recorded = &self.recording.traffic;
+        let mut received = recorded.received.clone();
+        let mut new = Traffic::default();
+        for run in RUNS.map(|name| self.folder.join(name)) {
+            if run.exists() {
+                let traffic = session::new_traffic(&run)?;
+                received.extend(traffic.received);
+                received.extend(session::observation(&run)?.received);
+                new.messages.extend(traffic.messages);
+            }
+        }
+        let last = self.folder.join(RUNS[2]);
+        let seen = session::observation(&last)?;
+        let now = files::modified_millis(&last.join(EVENTS_FILE))?;
+        // Retention had deleted the other messages before the crash.
+        let was_stored = |(id, _): &(&String, _)| evidence.copies_of(id).next().is_some();
+        let owed = (recorded.messages.iter().filter(was_stored)).chain(&new.messages);
+        let owed = Vec::from_iter(owed.filter(|(_, it)| delivery::is_owed(it) && it.due < now));
+
+        let rows = incident.remaining.listed()?;
+        let named = rows
+            .iter()
+            .filter_map(|row| evidence.find(row)?.id.as_deref());
+        let listed = HashSet::<&str>::from_iter(named);
+        let periods = incident.remaining.periods();
+        let times = records::store_times(self.broker(), &self.logs);
+        let is_in_period = |id: &str| {
+            let mut stored = evidence.copies_of(id).filter_map(|it| times.get(&it.place));
+            stored.any(|time| periods.iter().any(|period| period.contains(time)))
+        };
+        let account = Account::of(owed.iter().copied(), recorded, &received, |id| match id {
+            _ if incident.export.sent.contains(id) => Fate::NeverArrived,
+            _ if listed.contains(id) => Fate::Listed,
+            _ if is_in_period(id) => Fate::InPeriod,
+            _ => Fate::Unaccounted,
+        });
+        row.failures.extend(account.failures());
+        let hindered = seen.blocked.iter().chain(&seen.transactions_dead);
+        row.failures
+            .extend(hindered.map(|why| format!("blocked: {why}")));
+
+        // The account has judged what is missing.
+        let traffic = [recorded, &Traffic::default()];
+        let delivery = Delivery::judge(traffic, |_| false, &incident.export, &seen, now);
+        row.failures.extend(delivery.failures());
+        if delivery.duplicates > incident.kills + incident.export.retries {
+            let duplicates = delivery.duplicates;
+            row.failures
+                .push(format!("messages that are stored twice: {duplicates}"));
+        }
+        row.failures.extend(self.judge_sent_list(&owed, &seen)?);
+        let counts = [Fate::Received, Fate::Listed, Fate::InPeriod].map(|it| account.count(it));
+        let resend = [
+            incident.export.sent.len(),
+            incident.kills,
+            delivery.duplicates,
+        ];
+        row.cells
+            .extend(resend.iter().chain(&counts).map(usize::to_string));
         Ok(())
+    }
+
+    /// `losses --sent` must name exactly the plain messages that no consumer could read.
+    fn judge_sent_list(
+        &self,
+        owed: &[(&String, &Message)],
+        seen: &Observation,
+    ) -> Result<Option<String>> {
+        let subscribers = &self.recording.traffic.subscribers;
+        let is_plain = |it: &Message| {
+            it.state == State::Plain && it.due == 0 && subscribers.contains_key(&it.topic)
+        };
+        let sent = owed.iter().filter(|(_, message)| is_plain(message));
+        let sent = Vec::from_iter(sent.map(|(id, _)| id.as_str()));
+        let list = self.folder.join("sent.txt");
+        fs::write(&list, sent.join("\n"))?;
+        let flags = ["--json", "--sent", &list.to_string_lossy()];
+        let mut named = BTreeSet::new();
+        for line in self.storescope().call("losses", &flags)?.lines() {
+            let line: Value = serde_json::from_str(line)?;
+            named.extend(line["key"].as_str().map(String::from));
+        }
+        let unread = sent.into_iter().filter(|&id| !seen.stored.contains_key(id));
+        let wrong = &named ^ &unread.map(String::from).collect();
+        Ok((!wrong.is_empty()).then(|| {
+            let (count, examples) = (wrong.len(), examples(&wrong));
+            format!("messages that --sent gets wrong: {count}, such as {examples}")
+        }))
     }
 }

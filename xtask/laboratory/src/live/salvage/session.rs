@@ -12,7 +12,7 @@ use crate::{
     },
     oracle::Broker,
 };
-use std::{collections::BTreeMap, fs, path::Path};
+use std::{collections::BTreeMap, fs, path::Path, thread, time::Duration};
 
 pub struct Session<'a> {
     recording: &'a Recording<'a>,
@@ -22,12 +22,14 @@ pub struct Session<'a> {
 }
 
 impl<'a> Session<'a> {
-    /// Starts the client, which sends `new_messages` once it is resumed. Logs go into `folder`.
+    /// Starts the client, which sends `new_messages` once it is resumed. Logs go into `folder`,
+    /// with whose name the ids of the messages begin.
     pub fn new(recording: &'a Recording, folder: &'a Path, new_messages: usize) -> Result<Self> {
         files::recreate(folder)?;
         let cluster = Cluster::new(recording.setup, recording.installation, folder)?;
         let count = new_messages.to_string();
-        let mut client = cluster.start_client("Resume", &[NEW_TRAFFIC_FILE, &count])?;
+        let prefix = folder.file_name().unwrap_or_default().to_string_lossy();
+        let mut client = cluster.start_client("Resume", &[NEW_TRAFFIC_FILE, &count, &prefix])?;
         client.reach("ready")?;
         Ok(Self {
             recording,
@@ -70,12 +72,24 @@ impl<'a> Session<'a> {
         self.client.reach("resumed")
     }
 
-    /// Runs the example producer as the manual says.
-    pub fn send_again(&self, lines: &Path) -> Result<()> {
-        if lines.metadata()?.len() > 0 {
-            self.cluster.start_example(lines)?.finish()?;
+    /// Runs the program of the incident folder, kills it once it has sent something, and runs it
+    /// again. Returns the number of kills, which is 0 if it had finished by then.
+    pub fn send_again(&self, lines: &Path) -> Result<usize> {
+        let journal = lines.with_extension("jsonl.journal");
+        let mut first = self.cluster.start_resend(lines)?;
+        // A new journal has one empty line.
+        while first.is_running()? && !journal.metadata().is_ok_and(|it| it.len() > 1) {
+            thread::sleep(Duration::from_millis(1));
         }
-        Ok(())
+        let kills = usize::from(first.is_running()?);
+        drop(first);
+        self.cluster.start_resend(lines)?.finish()?;
+        Ok(kills)
+    }
+
+    /// Shuts the nodes down cleanly, and then ends the client.
+    pub fn stop(self) -> Result<()> {
+        self.nodes.into_values().try_for_each(Process::shut_down)
     }
 
     pub fn read_everything(&mut self) -> Result<()> {
