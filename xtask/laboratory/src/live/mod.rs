@@ -114,7 +114,10 @@ pub fn run(options: &Options) -> Result<ExitCode> {
     if has_kafka && matches!(options.kind, Kind::Plans | Kind::Fillers) {
         Readers::in_folder(&work).install()?;
     }
-    if matches!(options.kind, Kind::Plans | Kind::PowerCut | Kind::Mutations) {
+    if matches!(
+        options.kind,
+        Kind::Plans | Kind::Resend | Kind::PowerCut | Kind::Mutations
+    ) {
         for setup in &setups {
             installed(setup).fetch_tools(&setup.release)?;
         }
