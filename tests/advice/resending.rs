@@ -200,7 +200,7 @@ fn an_earlier_truncation_is_in_the_headline_and_is_sent_again_after_the_start() 
         headline.contains("already lost records of payments-0"),
         "{text}"
     );
-    let steps = "2. Start the broker. 3. Have the producers send the truncated records";
+    let steps = "3. Start the broker. 4. Have the producers send again what they sent";
     assert!(rest.contains(steps), "{text}");
 }
 

@@ -103,12 +103,12 @@ fn a_kafka_group_that_may_have_skipped_new_records_goes_back_to_the_truncation()
 #[test]
 fn a_group_past_a_truncation_is_set_back_if_the_node_keeps_its_leader_epoch() {
     let store = incident("kafka-restarted-in-the-same-epoch").with("--replicas 1");
-    let segment = store.store.join("orders-0/00000000000000000000.log");
+    let segment = store.store.join("payments-1/00000000000000000000.log");
     let file = fs::File::options().write(true).open(segment).unwrap();
-    file.set_len(100_000).unwrap();
+    file.set_len(60_000).unwrap();
     let advice = json(&store, "recover")["advice"].to_string();
     assert!(
-        advice.contains("--group billing --topic orders:0"),
+        advice.contains("--topic payments:1 --reset-offsets --to-offset 311"),
         "{advice}"
     );
 }
