@@ -17,7 +17,7 @@ pub(super) mod irreplaceable;
 mod kept_queues;
 mod neighbours;
 mod queues;
-mod record;
+pub(crate) mod record;
 mod refetch;
 mod required;
 mod settings;

@@ -176,7 +176,7 @@ fn restore_properties(record: &mut [u8], length_at: usize) -> Option<usize> {
 }
 
 /// Replaces the end of the record with the property that holds the checksum of the rest.
-fn restore_property_crc(record: &mut Vec<u8>, properties_len: usize) -> Option<()> {
+pub(crate) fn restore_property_crc(record: &mut Vec<u8>, properties_len: usize) -> Option<()> {
     let crc_len = usize::from(PROPERTY_CRC_LEN);
     record.truncate(record.len().checked_sub(crc_len)?);
     if properties_len > crc_len
@@ -254,7 +254,7 @@ fn overwrite(record: &mut [u8], at: usize, bytes: &[u8]) {
 }
 
 /// The length of the property that holds a record's own checksum (`CommitLog.CRC32_RESERVED_LEN`).
-pub(super) const PROPERTY_CRC_LEN: u8 = 20;
+pub(crate) const PROPERTY_CRC_LEN: u8 = 20;
 const PROPERTY_SEPARATOR: u8 = 2;
 const BODY_CRC_AT: usize = 8;
 const QUEUE_ID_AT: usize = 12;

@@ -12,6 +12,7 @@
 
 use super::record;
 use crate::analysis::simulate_startup;
+use crate::contents::inspect::settings_of;
 use crate::format::checkpoint::{self, Checkpoint, parse_checkpoint};
 use crate::format::consume_queue::UNIT;
 use crate::format::layout::{self, FileRole, Layout, QueueKey};
@@ -19,6 +20,7 @@ use crate::format::message::{Host, RecordHeaderAndBody};
 use crate::format::topics;
 use crate::open::detect_version::detect_version;
 use crate::release::Release;
+use crate::repairs::record::{PROPERTY_CRC_LEN, restore_property_crc};
 use crate::startup;
 use crate::startup::common::store_log::format_timestamp;
 use storescope_bytes::decode::Cursor;
@@ -94,7 +96,9 @@ pub fn simulate_writes(
     if layout::dledger_dir(&running_store).is_some() {
         return Ok(None);
     }
-    let Ok(Some((appended, last_store_time))) = append_messages(&running_store, recovery, message)
+    let with_crc = settings_of(&running_store, options).enabled_append_prop_crc;
+    let Ok(Some((appended, last_store_time))) =
+        append_messages(&running_store, recovery, message, with_crc)
     else {
         return Ok(None);
     };
@@ -173,6 +177,7 @@ fn append_messages(
     store: &Store,
     recovery: &RecoveryResult,
     spec: &SimulatedMessageSpec,
+    with_property_crc: bool,
 ) -> Result<Option<(Store, i64)>, ReadError> {
     let layout = Layout::of(store);
     let Some(mut log) = LogAppender::at_end_of_log(store, &layout, recovery) else {
@@ -185,7 +190,11 @@ fn append_messages(
     let interval_ms = i64::from(spec.interval_seconds.unwrap_or(1)).saturating_mul(1000);
     for number in 0..spec.limited_count() {
         store_time = store_time.saturating_add(interval_ms);
-        let properties = encode_properties(spec, queue_offset);
+        let mut properties = encode_properties(spec, queue_offset);
+        if with_property_crc {
+            // This is the room for a separator and the checksum.
+            properties.extend((0..=PROPERTY_CRC_LEN).map(|_| ' '));
+        }
         let body = spec.body_of(number);
         let encode_at = |physical_offset| {
             let head = RecordHeaderAndBody {
@@ -194,7 +203,12 @@ fn append_messages(
                 physical_offset,
                 ..unplaced_message(body.as_bytes(), store_time)
             };
-            record::encode_message(&head, queue.topic.as_bytes(), properties.as_bytes())
+            let mut bytes =
+                record::encode_message(&head, queue.topic.as_bytes(), properties.as_bytes())?;
+            if with_property_crc {
+                restore_property_crc(&mut bytes, properties.len())?;
+            }
+            Some(bytes)
         };
         if log.append_record(encode_at).is_none() {
             return Ok(None);
