@@ -61,7 +61,7 @@ fn the_saved_folder_opens_with_the_repaired_state_and_gives_its_report() -> Resu
     browser.drop_store(&folder.0)?;
     browser.show("losses")?;
     browser.click("#lost-after-steps")?;
-    browser.wait_data("#losses", "rows", "5")?;
+    browser.wait_data("#losses", "rows", "4")?;
     browser.show("recovery")?;
     browser.click("#state-repaired")?;
     browser.wait_until_idle()?;

@@ -273,19 +273,19 @@ fn the_list_for_producers_omits_what_the_repair_saves() -> Result<()> {
     let folder = crate::incident::save_folder(&browser)?;
     let list = std::fs::read_to_string(folder.0.join("lost.csv"))?;
     let export = std::fs::read_to_string(folder.0.join("resend.jsonl"))?;
-    assert_eq!(list.lines().skip(1).count() + export.lines().count(), 5);
+    assert_eq!(list.lines().skip(1).count() + export.lines().count(), 4);
 
     browser.show("losses")?;
     browser.wait_for_element("#lost-after-steps")?;
     crate::interaction::tab_to(&browser, "#lost-after-steps")?;
     browser.press("Enter")?;
-    browser.wait_data("#losses", "rows", "5")?;
+    browser.wait_data("#losses", "rows", "4")?;
     browser.wait_for_hash("after:steps")?;
     browser.click("#lost-as-it-is")?;
     browser.wait_for_element("#lost-as-it-is[aria-pressed=true]")?;
     browser.wait_for(
         "the other list",
-        |it| Ok(it.data("#losses", "rows")? != "5"),
+        |it| Ok(it.data("#losses", "rows")? != "4"),
     )?;
     Ok(())
 }

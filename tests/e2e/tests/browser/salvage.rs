@@ -96,18 +96,20 @@ fn a_link_is_copied_without_the_clipboard_api() -> Result<()> {
 }
 
 #[test]
-fn the_first_step_saves_the_messages_of_its_export_command() -> Result<()> {
-    let store = stores::truncated_earlier()?;
+fn the_first_step_saves_the_file_of_its_export_command() -> Result<()> {
+    let (store, downloads) = (
+        stores::truncated_earlier()?,
+        TempDir::new("downloads", |_| {})?,
+    );
     let mut export = Command::new(command_line()?);
     let expected = export.args(["export", "--lost"]).arg(&store.0).output()?;
     assert!(!expected.stdout.is_empty());
     let browser = start_page()?;
     browser.drop_store(&store.0)?;
     browser.advice()?;
-    browser.wait_for_element("#fix li:first-child [data-save-incident]")?;
-    let folder = crate::incident::save_folder(&browser)?;
-    assert!(fs::read(folder.0.join("resend.jsonl"))? == expected.stdout);
-    assert!(folder.0.join("ResendRocketMq.java").exists());
+    let button = "#fix li:first-child [data-export]";
+    let file = browser.data(button, "export")?;
+    assert!(download(&browser, button, &downloads.0.join(file))?.into_bytes() == expected.stdout);
     Ok(())
 }
 

@@ -78,8 +78,7 @@ pub fn SentComparison(view: &ViewProps) -> Html {
 
 async fn read(file: &File, language: Language) -> Result<SentKeys, String> {
     let buffer = await_promise(file.array_buffer()).await;
-    let buffer =
-        buffer.map_err(|error| format!("{}: {}", file.name(), js::error_message(&error)))?;
+    let buffer = buffer.map_err(|error| format!("{}: {error}", file.name()))?;
     SentKeys::parse(file.name(), &Uint8Array::new(&buffer).to_vec(), language)
 }
 
