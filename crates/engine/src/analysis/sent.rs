@@ -98,6 +98,7 @@ struct Names {
     uniq_key: Option<String>,
     #[serde(alias = "storeTimestamp")]
     timestamp: Option<i64>,
+    stored_topic: Option<String>,
     #[serde(default)]
     properties: RetryMark,
 }
@@ -141,7 +142,7 @@ impl Tallies<'_> {
             .and_then(|bytes| str::from_utf8(bytes).ok());
         let id = (names.uniq_key).or_else(|| Some(format!("0x{}", hex(bytes.as_ref()?))));
         // A retry serves one group, so its loss does not take the message from its topic.
-        if names.properties.retry_topic.is_none() || counts_retries {
+        if counts_retries || !names.properties.is_retry(names.stored_topic.as_deref()) {
             self.update(names.keys.as_deref().or(text), id.as_deref(), update);
         }
         names.timestamp

@@ -37,7 +37,14 @@ impl ResendCounts {
 #[derive(Default, Deserialize)]
 pub struct RetryMark {
     #[serde(rename = "RETRY_TOPIC")]
-    pub retry_topic: Option<IgnoredAny>,
+    retry_topic: Option<IgnoredAny>,
+}
+
+impl RetryMark {
+    /// A retry of a pop consumer lacks the property, so the line's `stored_topic` counts too.
+    pub fn is_retry(&self, stored_topic: Option<&str>) -> bool {
+        self.retry_topic.is_some() || stored_topic.is_some_and(|it| it.starts_with("%RETRY%"))
+    }
 }
 
 /// The digests of the lines that need no sending.
@@ -54,6 +61,8 @@ impl Journal<'_> {
         #[derive(Deserialize)]
         struct Labels {
             topic: String,
+            #[serde(rename = "storedTopic")]
+            stored_topic: Option<String>,
             received: Option<IgnoredAny>,
             transaction: Option<IgnoredAny>,
             compressed: Option<IgnoredAny>,
@@ -71,11 +80,30 @@ impl Journal<'_> {
         } else if labels.received.is_some() {
             &mut counts.received
         } else {
-            let is_retry = labels.properties.retry_topic.is_some();
+            let is_retry = labels.properties.is_retry(labels.stored_topic.as_deref());
             counts.retries = counts.retries.saturating_add(is_retry.into());
             &mut counts.pending
         };
         *count = count.saturating_add(1);
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::incident::IncidentRecord;
+
+    #[test]
+    fn the_retries_of_push_and_pop_consumers_are_counted() {
+        let mut record = IncidentRecord::new(false);
+        for line in [
+            r#"{"topic":"T","properties":{"RETRY_TOPIC":"T"}}"#,
+            r#"{"topic":"T","storedTopic":"%RETRY%pop_T","properties":{}}"#,
+            r#"{"topic":"T","storedTopic":"SCHEDULE_TOPIC_XXXX"}"#,
+        ] {
+            Journal::default().count(line, &mut record).unwrap();
+        }
+        assert_eq!(record.total(|topic| topic.exported.retries), 2);
     }
 }

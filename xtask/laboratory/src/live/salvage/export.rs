@@ -34,7 +34,8 @@ impl Export {
             }
             if !SKIPPED.iter().any(|&member| line.contains_key(member)) {
                 self.sent.insert(id);
-                self.retries += usize::from(text.contains(r#""RETRY_TOPIC":"#));
+                self.retries +=
+                    usize::from(text.contains("%RETRY%") || text.contains("RETRY_TOPIC"));
             }
             self.text += &format!("{}\n", Value::Object(line));
         }
