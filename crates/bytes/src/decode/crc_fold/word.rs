@@ -46,7 +46,8 @@ mod number {
 mod vector {
     use std::arch::wasm32::{u8x16_shuffle, u64x2, u64x2_extract_lane, v128, v128_xor};
 
-    /// Sixteen bytes in a SIMD register.
+    /// Sixteen bytes in a SIMD register. Every method is inlined by force, because calls make the
+    /// checksum twenty times slower in a build without link-time optimisation.
     #[derive(Clone, Copy)]
     pub struct Word(v128);
 
@@ -54,12 +55,14 @@ mod vector {
         pub const ZERO: Self = Self(u64x2(0, 0));
 
         /// Loads a 128-bit value from little-endian bytes.
+        #[inline(always)]
         pub fn from_bytes(bytes: &[u8; 16]) -> Self {
-            let half = |at: usize| u64::from_le_bytes(bytes.as_chunks().0[at]);
-            Self(u64x2(half(0), half(1)))
+            let number = u128::from_le_bytes(*bytes);
+            Self(u64x2(number as u64, (number >> 64) as u64))
         }
 
         /// Returns the 128-bit value as little-endian bytes.
+        #[inline(always)]
         pub fn bytes(self) -> [u8; 16] {
             let low = u128::from(u64x2_extract_lane::<0>(self.0));
             (low | u128::from(u64x2_extract_lane::<1>(self.0)) << 64).to_le_bytes()
@@ -86,6 +89,7 @@ mod vector {
     impl std::ops::BitXor for Word {
         type Output = Self;
 
+        #[inline(always)]
         fn bitxor(self, other: Self) -> Self {
             Self(v128_xor(self.0, other.0))
         }
