@@ -14,7 +14,7 @@ const spare = [];
 self.addEventListener("message", async ({ data: { module, look, blob, stripe, first, every, closed, ring, filled } }) => {
   let lane;
   try {
-    initSync({ module });
+    if (module) initSync({ module });
     lane = Lane.open(look, blob.size, ring, filled);
     for (let start = first * stripe; start < blob.size; start += every * stripe) {
       const end = Math.min(start + stripe, blob.size);

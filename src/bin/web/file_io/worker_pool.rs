@@ -56,6 +56,9 @@ pub struct WorkerPool {
 
 struct PoolWorker {
     worker: Worker,
+    /// The program, until the worker has it. Receiving it costs as much as reading several
+    /// megabytes.
+    unsent_module: Cell<Option<JsValue>>,
     /// The ring buffers of this worker's finished streams, kept for reuse because browsers allocate
     /// and free shared memory slowly. Only the same worker reuses a buffer, so a cancelled stream
     /// that is still running cannot overwrite the data of the next one.
@@ -86,6 +89,7 @@ impl WorkerPool {
         let all: Array = js::get_property(&pool, "all")?.dyn_into().ok()?;
         let pool_worker = |worker: JsValue| PoolWorker {
             worker: worker.unchecked_into(),
+            unsent_module: Cell::new(Some(wasm_bindgen::module())),
             spare_rings: RefCell::default(),
         };
         Some(Self {
@@ -152,7 +156,7 @@ impl WorkerPool {
         // `static/ahead.js` reads these properties. It runs the scanner `look` on the stripes
         // `first`, `first + every`, and so on.
         let job = js_object([
-            ("module", wasm_bindgen::module()),
+            ("module", pool_worker.unsent_module.take().into()),
             ("look", scan.scanner.as_str().into()),
             ("blob", scan.blob.clone().into()),
             ("stripe", (scan.stripe_bytes as f64).into()),
