@@ -1,14 +1,13 @@
-//! Reads the entries of a key index file, for the count of the lost ones.
+//! Surveys the entries of a key index file.
 //!
-//! One file has up to twenty million entries, and every simulated startup may ask about them. One
-//! pass therefore notes where they leave the log order in which the broker appends them. A range
-//! without such a place is judged by its two ends.
+//! One file has up to twenty million entries, and every simulated startup and every comparison with
+//! the log asks about them. One pass therefore sums them up in blocks. Later questions read only
+//! the blocks at the ends of a range, and those that are out of the order of the log.
 
 use crate::format::index_file::{ENTRY, IndexEntry, entry_at, parse_entry};
 use crate::startup::key_index::lazy_rebuild::AddedEntries;
 use crate::startup::record::entry_digest::IndexEntryDigest;
 use std::cell::RefCell;
-use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::rc::Rc;
 use storescope_bytes::decode::Cursor;
@@ -19,23 +18,30 @@ use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, Store, read_at_most
 
 /// Reading this many entries costs about as much as reading the two at their ends.
 const SHORTEST_JUDGED_RANGE: u64 = 4096;
+const BLOCK_ENTRIES: u64 = 1024;
 
 /// The written entries of an index file. They are numbered from 1.
 pub(super) struct IndexEntries {
     file: Rc<dyn ReadAt>,
     slots: i32,
-    numbers: Range<i64>,
-    disorder: Rc<Disorder>,
+    pub numbers: Range<i64>,
+    blocks: Rc<[Block]>,
 }
 
-/// The blocks of [`SHORTEST_JUDGED_RANGE`] entries in which one is zeroed, or precedes the entry
-/// before it in log offset or in time.
-#[derive(Default)]
-struct Disorder(BTreeSet<u64>);
+/// What is known about up to [`BLOCK_ENTRIES`] consecutive entries.
+pub(super) struct Block {
+    pub numbers: Range<i64>,
+    /// The lowest and the highest log offset.
+    pub lowest: i64,
+    pub highest: i64,
+    pub digest: IndexEntryDigest,
+    /// False if an entry is zeroed, or precedes the entry before it in log offset or in time.
+    is_in_order: bool,
+}
 
-/// The disorder of each file that has been read, with its number of slots and entries.
+/// The blocks of each file that has been read, with its number of slots and entries.
 #[derive(Default)]
-struct KnownDisorder(RefCell<Vec<(EntriesIdentity, Rc<Disorder>)>>);
+struct KnownBlocks(RefCell<Vec<(EntriesIdentity, Rc<[Block]>)>>);
 
 type EntriesIdentity = (Rc<dyn ReadAt>, i32, Range<i64>);
 
@@ -44,18 +50,6 @@ pub(super) enum RangeChoice {
     Skip,
     Read,
     Split,
-}
-
-/// The sequences of a file's entries that have matched a digest, by the number of their first
-/// entry. Each has that entry and the digest.
-type MatchedSequences = BTreeMap<i64, (IndexEntry, IndexEntryDigest)>;
-
-/// The matches in the index file that was compared last. The startups of other versions and of
-/// repairs rebuild the same entries, and need not read them again.
-#[derive(Default)]
-struct KnownMatches {
-    file: Option<(Rc<dyn ReadAt>, i32)>,
-    sequences: MatchedSequences,
 }
 
 impl IndexEntries {
@@ -75,9 +69,9 @@ impl IndexEntries {
             file,
             slots,
             numbers: 1..count.saturating_add(1),
-            disorder: Rc::default(),
+            blocks: Rc::default(),
         };
-        entries.disorder = entries.known_disorder(&store.memo.get())?;
+        entries.blocks = entries.known_blocks(&store.memo.get())?;
         Ok(entries)
     }
 
@@ -87,32 +81,48 @@ impl IndexEntries {
         origin_of(&self.file, &(entry_at(self.slots, 1).min(size)..size))
     }
 
-    fn known_disorder(&self, known: &KnownDisorder) -> Result<Rc<Disorder>, ReadError> {
+    fn known_blocks(&self, known: &KnownBlocks) -> Result<Rc<[Block]>, ReadError> {
         let is_same = |(file, slots, numbers): &EntriesIdentity| {
             Rc::ptr_eq(file, self.origin()) && *slots == self.slots && *numbers == self.numbers
         };
-        if let Some((_, disorder)) = known.0.borrow().iter().find(|(other, _)| is_same(other)) {
-            return Ok(disorder.clone());
+        if let Some((_, blocks)) = known.0.borrow().iter().find(|(other, _)| is_same(other)) {
+            return Ok(blocks.clone());
         }
-        let (mut disorder, mut number, mut previous) = (Disorder::default(), 0u64, (0, 0));
-        self.for_each(self.numbers.clone(), |entry| {
-            number = number.saturating_add(1);
-            let is_zeroed = entry.key_hash == 0 && entry.phy_offset == 0;
-            if is_zeroed || entry.phy_offset < previous.0 || entry.time_diff < previous.1 {
-                disorder.0.insert(number / SHORTEST_JUDGED_RANGE);
+        let (mut blocks, mut previous) = (Vec::new(), (0, 0));
+        let mut window = ReadWindow::growing(&*self.file);
+        for numbers in in_blocks(self.numbers.clone()) {
+            let mut block = Block {
+                numbers: numbers.clone(),
+                lowest: i64::MAX,
+                highest: i64::MIN,
+                digest: IndexEntryDigest::default(),
+                is_in_order: true,
+            };
+            for entry in self.read(&mut window, &numbers)? {
+                let is_zeroed = entry.key_hash == 0 && entry.phy_offset == 0;
+                block.is_in_order &=
+                    !is_zeroed && entry.phy_offset >= previous.0 && entry.time_diff >= previous.1;
+                previous = (entry.phy_offset, entry.time_diff);
+                block.lowest = block.lowest.min(entry.phy_offset);
+                block.highest = block.highest.max(entry.phy_offset);
+                block.digest.add(entry.key_hash, entry.phy_offset);
             }
-            previous = (entry.phy_offset, entry.time_diff);
-        })?;
-        let disorder = Rc::new(disorder);
+            blocks.push(block);
+        }
+        let blocks = Rc::<[Block]>::from(blocks);
         let identity = (self.origin().clone(), self.slots, self.numbers.clone());
-        known.0.borrow_mut().push((identity, disorder.clone()));
-        Ok(disorder)
+        known.0.borrow_mut().push((identity, blocks.clone()));
+        Ok(blocks)
     }
 
-    fn is_in_order(&self, numbers: &Range<i64>) -> bool {
-        let [first, last] =
-            [numbers.start, numbers.end].map(|it| pos_of(it) / SHORTEST_JUDGED_RANGE);
-        self.disorder.0.range(first..=last).next().is_none()
+    /// Yields the blocks that have any of these `numbers`, each with that part of them.
+    pub fn blocks_of(&self, numbers: Range<i64>) -> impl Iterator<Item = (&Block, Range<i64>)> {
+        let first = usize_of(pos_of(numbers.start.saturating_sub(1)) / BLOCK_ENTRIES);
+        let blocks = self.blocks.get(first..).unwrap_or_default().iter();
+        blocks.map_while(move |block| {
+            let part = numbers.start.max(block.numbers.start)..numbers.end.min(block.numbers.end);
+            (!part.is_empty()).then_some((block, part))
+        })
     }
 
     /// Returns the ranges of entries that must be read, in order. `choose` gets the first entry,
@@ -127,7 +137,7 @@ impl IndexEntries {
             let len = range.end.abs_diff(range.start);
             let choice = if len < SHORTEST_JUDGED_RANGE {
                 RangeChoice::Read
-            } else if self.is_in_order(&range)
+            } else if self.blocks_of(range.clone()).all(|(it, _)| it.is_in_order)
                 && let Some(first) = self.entry(range.start)?
                 && let Some(last) = self.entry(range.end.saturating_sub(1))?
             {
@@ -153,6 +163,21 @@ impl IndexEntries {
         Ok(decode_entry(&bytes))
     }
 
+    /// Yields the entries with these `numbers`, as far as the file has them. `window` must read
+    /// this file.
+    #[inline]
+    pub fn read<'w>(
+        &self,
+        window: &'w mut ReadWindow<'_>,
+        numbers: &Range<i64>,
+    ) -> Result<impl Iterator<Item = IndexEntry> + use<'w>, ReadError> {
+        let count = numbers.end.abs_diff(numbers.start);
+        let len = usize_of(count.saturating_mul(ENTRY));
+        let bytes = window.bytes_at(entry_at(self.slots, numbers.start), len)?;
+        let entries = bytes.chunks_exact(usize_of(ENTRY)).take(usize_of(count));
+        Ok(entries.filter_map(decode_entry))
+    }
+
     /// Visits the entries with these `numbers`.
     pub fn for_each(
         &self,
@@ -160,68 +185,51 @@ impl IndexEntries {
         mut visit: impl FnMut(IndexEntry),
     ) -> Result<(), ReadError> {
         let mut window = ReadWindow::growing(&*self.file);
-        for first in numbers.clone().step_by(usize_of(SHORTEST_JUDGED_RANGE)) {
-            let count = numbers.end.abs_diff(first).min(SHORTEST_JUDGED_RANGE);
-            let len = usize_of(count.saturating_mul(ENTRY));
-            let bytes = window.bytes_at(entry_at(self.slots, first), len)?;
-            let entries = bytes.chunks_exact(usize_of(ENTRY)).take(usize_of(count));
-            entries.filter_map(decode_entry).for_each(&mut visit);
+        for part in in_blocks(numbers) {
+            self.read(&mut window, &part)?.for_each(&mut visit);
         }
         Ok(())
+    }
+
+    fn digest_of(
+        &self,
+        window: &mut ReadWindow<'_>,
+        numbers: Range<i64>,
+    ) -> Result<IndexEntryDigest, ReadError> {
+        let mut digest = IndexEntryDigest::default();
+        for (block, part) in self.blocks_of(numbers) {
+            if part == block.numbers {
+                digest.merge(block.digest);
+            } else {
+                (self.read(window, &part)?).for_each(|it| digest.add(it.key_hash, it.phy_offset));
+            }
+        }
+        Ok(digest)
     }
 
     /// Like [`Self::for_each`], but skips the sequences that have a digest of the `added` entries,
     /// which are sorted by log offset.
     pub fn for_each_unmatched(
         &self,
-        store: &Store,
         mut numbers: Range<i64>,
         mut added: &[AddedEntries],
         mut visit: impl FnMut(IndexEntry) -> Result<(), ReadError>,
     ) -> Result<(), ReadError> {
-        let known = store.memo.get::<RefCell<KnownMatches>>();
-        let mut known = known.borrow_mut();
-        let matched = known.of(self);
-        let mut window = ReadWindow::growing(&*self.file);
-        let mut next_match = numbers.start;
+        let mut window = window_for_blocks(&*self.file);
         'entries: while let Some(number) = numbers.next() {
-            if next_match < number {
-                next_match = matched
-                    .range(number..)
-                    .next()
-                    .map_or(i64::MAX, |(at, _)| *at);
-            }
-            let position = entry_at(self.slots, number);
-            let (entry, known_digest) = match (number == next_match)
-                .then(|| matched.get(&number))
-                .flatten()
-            {
-                Some((entry, digest)) => (Some(*entry), Some(*digest)),
-                None => (
-                    decode_entry(window.bytes_at(position, usize_of(ENTRY))?),
-                    None,
-                ),
+            let Some(entry) = self.read(&mut window, &(number..numbers.start))?.next() else {
+                break;
             };
-            let Some(entry) = entry else { break };
             // Each run is compared only once, at the first entry that points into it.
             let started = added.partition_point(|run| *run.log_offsets.start() <= entry.phy_offset);
             if let Some(([.., run], later)) = added.split_at_checked(started)
                 && run.log_offsets.contains(&entry.phy_offset)
             {
                 added = later;
-                let digests = run.digests.iter().flatten();
-                let known_match = digests.clone().find(|it| Some(**it) == known_digest);
-                for digest in known_match.into_iter().chain(digests) {
-                    let len = usize_of(digest.count.saturating_mul(ENTRY));
-                    if known_match.is_some()
-                        || window.bytes_at(position, len)?.get(..len).map(digest_of)
-                            == Some(*digest)
-                    {
-                        if matched.insert(number, (entry, *digest)).is_some() {
-                            // Only a few entries between the known matches will be read.
-                            window = ReadWindow::growing(&*self.file);
-                        }
-                        numbers.start = number.saturating_add_unsigned(digest.count);
+                for digest in run.digests.iter().flatten() {
+                    let end = number.saturating_add_unsigned(digest.count);
+                    if self.digest_of(&mut window, number..end)? == *digest {
+                        numbers.start = end;
                         continue 'entries;
                     }
                 }
@@ -232,35 +240,21 @@ impl IndexEntries {
     }
 }
 
-impl KnownMatches {
-    /// Returns the matches in `entries`, after forgetting those of any other file.
-    fn of(&mut self, entries: &IndexEntries) -> &mut MatchedSequences {
-        let (origin, slots) = (entries.origin(), &entries.slots);
-        let is_same =
-            |known: &(Rc<dyn ReadAt>, i32)| Rc::ptr_eq(&known.0, origin) && known.1 == *slots;
-        if !self.file.as_ref().is_some_and(is_same) {
-            self.file = Some((origin.clone(), *slots));
-            self.sequences.clear();
-        }
-        &mut self.sequences
-    }
+/// Returns a read buffer for a reader that skips most blocks of `file`.
+pub(super) fn window_for_blocks(file: &dyn ReadAt) -> ReadWindow<'_> {
+    ReadWindow::with_block(file, usize_of(BLOCK_ENTRIES * ENTRY))
+}
+
+fn in_blocks(numbers: Range<i64>) -> impl Iterator<Item = Range<i64>> {
+    let end = numbers.end;
+    let starts = numbers.step_by(usize_of(BLOCK_ENTRIES));
+    starts.map(move |start| start..start.saturating_add_unsigned(BLOCK_ENTRIES).min(end))
 }
 
 /// Returns `None` at the end of the file.
 #[inline]
 fn decode_entry(bytes: &[u8]) -> Option<IndexEntry> {
     parse_entry(&mut Cursor::whole(bytes), &mut ()).ok()
-}
-
-fn digest_of(entries: &[u8]) -> IndexEntryDigest {
-    let mut digest = IndexEntryDigest::default();
-    for entry in entries
-        .chunks_exact(usize_of(ENTRY))
-        .filter_map(decode_entry)
-    {
-        digest.add(entry.key_hash, entry.phy_offset);
-    }
-    digest
 }
 
 #[cfg(test)]
@@ -292,6 +286,20 @@ mod tests {
             entries.for_each(range, visit).unwrap();
         }
         (early, read)
+    }
+
+    #[test]
+    fn the_digest_of_a_range_is_that_of_its_entries_wherever_the_blocks_end() {
+        let bytes = Vec::from_iter((0..entry_at(5, 5001)).map(|at| (at % 251) as u8));
+        let entries = IndexEntries::new(&Store::default(), Rc::new(bytes), 5, 5000).unwrap();
+        for numbers in [1..2, 1..1025, 1024..1026, 1025..3073, 7..5001, 4990..5001] {
+            let mut expected = IndexEntryDigest::default();
+            let add = |entry: IndexEntry| expected.add(entry.key_hash, entry.phy_offset);
+            entries.for_each(numbers.clone(), add).unwrap();
+            assert_eq!(expected.count, numbers.clone().count() as u64);
+            let window = &mut window_for_blocks(&*entries.file);
+            assert!(entries.digest_of(window, numbers).unwrap() == expected);
+        }
     }
 
     #[test]

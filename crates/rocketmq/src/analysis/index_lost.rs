@@ -90,7 +90,7 @@ pub(crate) fn count_lost_entries(
             }
         })?;
         for range in ranges {
-            entries.for_each_unmatched(broker.store, range, &added, |entry| {
+            entries.for_each_unmatched(range, &added, |entry| {
                 match entry.phy_offset {
                     at if at >= log_end && is_contiguous || !log.is_written_at(at) => {}
                     at if may_remain(at, at) => batch.add(entry.key_hash, at, store_time(entry)),

@@ -6,7 +6,7 @@
 //! | `file_fates` | determines what recovery does to each file |
 //! | `hazards` | finds harm that startup causes silently |
 //! | `retention` | simulates retention on the running broker |
-//! | `index_entries` | reads the entries of an index file, or only the ends of their ranges |
+//! | `index_entries` | surveys the entries of an index file in blocks |
 //! | `index_lost` | counts the index entries that recovery loses |
 //! | `membership` | checks the epochs and the identity of a broker in controller mode |
 //! | [`losses`] | lists the messages that consumers will not receive |

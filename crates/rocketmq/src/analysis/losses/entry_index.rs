@@ -240,8 +240,9 @@ impl<'s> QueueEntryLookup<'s> {
         &mut self,
         mut numbers: Range<i64>,
     ) -> Result<Option<(EntryContentDigest, i64)>, ReadError> {
-        /// Fewer entries cost less to read than to remember.
+        /// The digests of fewer entries take too much memory, unless the store has few queues.
         const MIN_REMEMBERED_ENTRIES: u64 = 100;
+        const FEW_QUEUES: usize = 256;
         let Some((index, position)) = self.file_and_position_of(numbers.start) else {
             return Ok(None);
         };
@@ -251,7 +252,8 @@ impl<'s> QueueEntryLookup<'s> {
         numbers.end = numbers.end.min(file.first.saturating_add(file.count));
         let count = numbers.end.abs_diff(numbers.start);
         let bytes = position..position.saturating_add(count.saturating_mul(UNIT_U64));
-        let memo = (count >= MIN_REMEMBERED_ENTRIES).then(|| file.data.memo(&bytes));
+        let is_remembered = count >= MIN_REMEMBERED_ENTRIES || self.queue_count <= FEW_QUEUES;
+        let memo = is_remembered.then(|| file.data.memo(&bytes));
         let known = memo.flatten().map(|memo| memo.values.get::<KnownDigests>());
         let key = (position, numbers.start, numbers.end);
         if let Some(digest) = known

@@ -5,6 +5,7 @@
 //! only an entry that its hash leads to counts as proof.
 
 use super::flipped_bit::FlippedBit;
+use crate::analysis::index_entries::{IndexEntries, window_for_blocks};
 use crate::format::index_file::{self, ENTRY, IndexEntry, IndexHeader, SLOT, entry_at, slot_at};
 use crate::format::layout::{FileRole, Layout};
 use crate::records::Record;
@@ -12,11 +13,9 @@ use crate::startup::key_index::lazy_rebuild::seconds_since_file_start;
 use crate::startup::record::dispatch_request::DispatchProperties;
 use crate::startup::record::entry_digest::IndexEntryDigest;
 use crate::startup::record::run_totals::RunTotals;
-use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::ops::Range;
+use std::rc::Rc;
 use storescope_bytes::decode::Cursor;
-use storescope_bytes::decode::num::{long_of, usize_of};
 use storescope_bytes::store::{ReadAt, ReadError, ReadWindow, Store, StorePath, read_at_most};
 
 /// An index that contradicts more messages than this does not describe the log.
@@ -30,22 +29,17 @@ pub(super) struct IndexedKeys<'s> {
 }
 
 struct IndexReader<'s> {
+    store: &'s Store,
     path: StorePath,
-    data: &'s dyn ReadAt,
+    data: &'s Rc<dyn ReadAt>,
     window: ReadWindow<'s>,
     header: IndexHeader,
     slots: i32,
-    /// The numbers of the entries that have not been passed.
-    numbers: Range<i64>,
+    /// The file is surveyed when the log reaches its entries.
+    entries: Option<IndexEntries>,
+    /// The number of the first entry that has not been passed.
+    next: i64,
 }
-
-/// The digests of a file's entries for the runs that were compared with it, each with the number of
-/// the next entry.
-#[derive(Default)]
-struct KnownDigests(RefCell<BTreeMap<RunInFile, (IndexEntryDigest, i64)>>);
-
-/// The position of a run's first entry, and the run's log offsets.
-type RunInFile = (u64, [i64; 2]);
 
 impl<'s> IndexedKeys<'s> {
     /// Opens the index files of `store`, each of which has this many hash `slots`.
@@ -56,14 +50,15 @@ impl<'s> IndexedKeys<'s> {
                 && let Some(data) = store.get(path)
                 && let Some(header) = index_file::read_header(path, &**data)?
             {
-                let capacity = long_of(data.size().saturating_sub(entry_at(slots, 0)) / ENTRY);
                 index.files.push(IndexReader {
+                    store,
                     path: path.clone(),
-                    data: &**data,
-                    window: ReadWindow::growing(&**data),
+                    data,
+                    window: window_for_blocks(&**data),
                     header,
                     slots,
-                    numbers: 1..capacity.min(header.index_count.into()),
+                    entries: None,
+                    next: 1,
                 });
             }
         }
@@ -88,7 +83,7 @@ impl<'s> IndexedKeys<'s> {
     ) -> Result<bool, ReadError> {
         let (mut found, mut ends) = (IndexEntryDigest::default(), Vec::new());
         for file in self.files_for(&run.log_offsets) {
-            let (digest, end) = file.digest_for(&run.log_offsets)?;
+            let (digest, end) = file.pass(&run.log_offsets, None)?;
             found.merge(digest);
             ends.push(end);
         }
@@ -97,7 +92,7 @@ impl<'s> IndexedKeys<'s> {
             return Ok(false);
         }
         for (file, end) in self.files_for(&run.log_offsets).zip(ends) {
-            file.numbers.start = end;
+            file.next = end;
         }
         Ok(true)
     }
@@ -113,11 +108,12 @@ impl<'s> IndexedKeys<'s> {
         for file in self.files_for(&offsets) {
             // After a truncation, an entry can be that of an earlier message at this offset.
             let (_, seconds) = seconds_since_file_start(&file.header, time);
-            file.numbers.start = file.for_each_entry(&offsets, |number, entry| {
+            let mut add = |number, entry: IndexEntry| {
                 if i64::from(entry.time_diff) == seconds {
                     entries.push((entry.key_hash, number));
                 }
-            })?;
+            };
+            (_, file.next) = file.pass(&offsets, Some(&mut add))?;
         }
         let (topic, stored) = (
             record.topic.unwrap_or_default(),
@@ -163,66 +159,55 @@ fn key_hashes(topic: &[u8], properties: &DispatchProperties<'_>) -> Vec<i32> {
 }
 
 impl IndexReader<'_> {
-    /// Visits the next entries for these log offsets, and returns the number of the one after them.
-    fn for_each_entry(
+    /// Returns the digest of the next entries for these log offsets, and the number of the one
+    /// after them. Without a visitor for each entry, most of them need not be read.
+    fn pass(
         &mut self,
         offsets: &Range<i64>,
-        mut visit: impl FnMut(i64, IndexEntry),
-    ) -> Result<i64, ReadError> {
-        let mut number = self.numbers.start;
-        while number < self.numbers.end {
-            let bytes = (self
-                .window
-                .bytes_at(entry_at(self.slots, number), usize_of(ENTRY)))
-            .map_err(|error| error.in_file(self.path.as_str()))?;
-            for bytes in bytes
-                .chunks(usize_of(ENTRY))
-                .take(usize_of(self.numbers.end.abs_diff(number)))
-            {
-                let Ok(entry) = index_file::parse_entry(&mut Cursor::whole(bytes), &mut ()) else {
-                    break;
-                };
+        mut visit: Option<&mut dyn FnMut(i64, IndexEntry)>,
+    ) -> Result<(IndexEntryDigest, i64), ReadError> {
+        let in_file = |error: ReadError| error.in_file(self.path.as_str());
+        let entries = match &mut self.entries {
+            Some(entries) => entries,
+            absent => {
+                let (file, count) = (self.data.clone(), self.header.entries());
+                absent.insert(
+                    IndexEntries::new(self.store, file, self.slots, count).map_err(in_file)?,
+                )
+            }
+        };
+        let mut digest = IndexEntryDigest::default();
+        for (block, part) in entries.blocks_of(self.next..entries.numbers.end) {
+            if block.highest < offsets.start {
+                continue;
+            }
+            let is_inside = offsets.contains(&block.lowest) && offsets.contains(&block.highest);
+            if visit.is_none() && is_inside && part == block.numbers {
+                digest.merge(block.digest);
+                continue;
+            }
+            let read = entries.read(&mut self.window, &part).map_err(in_file)?;
+            for (number, entry) in part.zip(read) {
                 // An entry that points beyond the file's range is damaged, and must hide no other.
                 if (offsets.end..=self.header.end_phy_offset).contains(&entry.phy_offset) {
-                    return Ok(number);
+                    return Ok((digest, number));
                 }
                 if offsets.contains(&entry.phy_offset) {
-                    visit(number, entry);
+                    digest.add(entry.key_hash, entry.phy_offset);
+                    visit.iter_mut().for_each(|visit| visit(number, entry));
                 }
-                number = number.saturating_add(1);
             }
         }
-        Ok(number)
-    }
-
-    /// Like [`Self::for_each_entry`], but returns the digest of the entries too.
-    fn digest_for(&mut self, offsets: &Range<i64>) -> Result<(IndexEntryDigest, i64), ReadError> {
-        let memo = self.data.memo(&(0..self.data.size()));
-        let known = memo
-            .map(|memo| memo.values.get::<KnownDigests>())
-            .unwrap_or_default();
-        let key = (
-            entry_at(self.slots, self.numbers.start),
-            [offsets.start, offsets.end],
-        );
-        if let Some(result) = known.0.borrow().get(&key) {
-            return Ok(*result);
-        }
-        let mut digest = IndexEntryDigest::default();
-        let end = self.for_each_entry(offsets, |_, entry| {
-            digest.add(entry.key_hash, entry.phy_offset)
-        })?;
-        known.0.borrow_mut().insert(key, (digest, end));
-        Ok((digest, end))
+        Ok((digest, entries.numbers.end))
     }
 
     /// Returns true if the chain of the slot for `hash` has the entry `wanted`.
     fn leads_to(&self, hash: i32, wanted: i64) -> Result<bool, ReadError> {
         let slot = slot_at(hash.checked_rem(self.slots).unwrap_or(0));
-        let newest = Cursor::whole(&read_at_most(self.data, slot, SLOT)?).i32();
+        let newest = Cursor::whole(&read_at_most(&**self.data, slot, SLOT)?).i32();
         let mut number = i64::from(newest.unwrap_or(0));
         while number > wanted {
-            let bytes = read_at_most(self.data, entry_at(self.slots, number), ENTRY)?;
+            let bytes = read_at_most(&**self.data, entry_at(self.slots, number), ENTRY)?;
             let entry = index_file::parse_entry(&mut Cursor::whole(&bytes), &mut ());
             let previous = entry.map_or(0, |entry| i64::from(entry.prev_index));
             number = if previous < number { previous } else { 0 };

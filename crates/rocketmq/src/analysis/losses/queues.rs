@@ -317,10 +317,10 @@ impl<'s> RecordQueueResolver<'s> {
     pub fn may_have_other_tags(&mut self, run: &RunTotals) -> Result<bool, ReadError> {
         for messages in &run.queues {
             if let Some(queue) = self.queue_of(messages)
+                && queue.original.digest_of(&messages.queue_offsets)? != Some(messages.entries)
                 && let Some(first) = queue.original.entry(messages.queue_offsets.start)?
                 && first.offset == messages.first.entry.offset
                 && is_tag_hash(&messages.topic, first.tags_code)
-                && queue.original.digest_of(&messages.queue_offsets)? != Some(messages.entries)
             {
                 return Ok(true);
             }
