@@ -287,7 +287,10 @@ pub fn scan_log_from(
         if let Some(end) = end.filter(|end| *end < start) {
             visit(ScanItem::Corrupt(end..start))?;
         }
-        end = Some(scan_file(store, &path, start, detail, visit)?);
+        end = Some(match store.get(&path) {
+            Some(file) => scan_file(&**file, &path, start, detail, visit)?,
+            None => start,
+        });
     }
     visit(ScanItem::Corrupt(end.unwrap_or(0)..i64::MAX))
 }
@@ -387,22 +390,19 @@ pub(crate) fn log_start(store: &Store) -> i64 {
 /// Visits the records and corrupt ranges of the file that begins at the log offset `start`, and
 /// returns the log offset at which the file ends. A corrupt range extends to the next record, or
 /// else to the end of the file, including any padding.
-fn scan_file(
-    store: &Store,
+pub(crate) fn scan_file(
+    file: &dyn ReadAt,
     path: &StorePath,
     start: i64,
     detail: RecordDetail,
     visit: &mut dyn FnMut(ScanItem<'_>) -> Result<(), ReadError>,
 ) -> Result<i64, ReadError> {
-    let Some(file) = store.get(path) else {
-        return Ok(start);
-    };
     let size = file.size();
     let end = start.saturating_add(long_of(size));
     let in_file = |error: ReadError| error.in_file(path.as_str());
     let mut walker = match detail {
-        RecordDetail::Bytes => LogWalker::new(ReadWindow::scan(&**file), start, 0..size),
-        _ => LogWalker::with_summaries(&**file, start, 0..size),
+        RecordDetail::Bytes => LogWalker::new(ReadWindow::scan(file), start, 0..size),
+        _ => LogWalker::with_summaries(file, start, 0..size),
     };
     let mut corrupt_from: Option<i64> = None;
     let mut read_until = 0;

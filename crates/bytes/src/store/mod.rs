@@ -38,7 +38,7 @@ pub use results_by_files::ResultsByFiles;
 pub use scan_memory::RecordedNotes;
 pub(crate) use scratch::{ScratchFile, TEMP_FILE, TempFileFactory};
 pub use surroundings::NearbyFiles;
-pub use window::{PAGE, ReadWindow};
+pub use window::{PAGE, ReadWindow, SHORT_READ_COST_BYTES};
 
 use serde::{Deserialize, Serialize};
 use std::any::Any;

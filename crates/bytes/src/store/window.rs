@@ -22,6 +22,12 @@ pub struct ReadWindow<'f> {
 const FIRST_SCAN_BYTES: usize = 256 << 10;
 /// The page size, which is the smallest amount that any host reads.
 pub const PAGE: usize = 4 << 10;
+/// A short read at a new position costs about as much as scanning this many bytes.
+pub const SHORT_READ_COST_BYTES: u64 = if cfg!(target_arch = "wasm32") {
+    512 << 10
+} else {
+    8 << 10
+};
 
 impl<'f> ReadWindow<'f> {
     /// Creates a read buffer for a sequential scan. The read size grows as the scan continues.
