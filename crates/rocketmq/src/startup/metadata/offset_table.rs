@@ -22,12 +22,16 @@ pub fn parse_committed_offsets(json: &Value) -> CommittedOffsets {
         else {
             continue;
         };
-        let queues = queues.as_object().into_iter().flatten();
-        let queues = queues
-            .filter_map(|(id, offset)| Some((fastjson::int_key(id)?, fastjson::long(offset)?)));
-        offsets.insert((group.to_owned(), topic.to_owned()), queues.collect());
+        offsets.insert((group.to_owned(), topic.to_owned()), parse_queues(queues));
     }
     offsets
+}
+
+fn parse_queues(queues: &Value) -> BTreeMap<i32, i64> {
+    let queues = queues.as_object().into_iter().flatten();
+    let parse =
+        |(id, offset): (&String, _)| Some((fastjson::int_key(id)?, fastjson::long(offset)?));
+    queues.filter_map(parse).collect()
 }
 
 /// The committed offsets of the transaction check, which consumes the half and op topics as a
@@ -39,17 +43,12 @@ pub(crate) struct TransactionCheckOffsets {
 
 impl TransactionCheckOffsets {
     pub fn read(store: &Store, release: SupportedRelease) -> Result<Self, ReadError> {
-        let committed = config::load(store, release)?
-            .iter()
-            .find(|file| file.name == layout::CONSUMER_OFFSETS)
-            .map(|file| parse_committed_offsets(&file.said))
-            .unwrap_or_default();
+        let files = config::load(store, release)?;
+        let file = files.iter().find(|it| it.name == layout::CONSUMER_OFFSETS);
         let offset_in = |topic: &str| {
-            let key = (topics::TRANSACTION_GROUP.to_owned(), topic.to_owned());
-            committed
-                .get(&key)?
-                .get(&topics::TRANSACTION_QUEUE)
-                .copied()
+            let table = file?.said.get("offsetTable")?;
+            let queues = table.get(format!("{topic}@{}", topics::TRANSACTION_GROUP))?;
+            (parse_queues(queues).get(&topics::TRANSACTION_QUEUE)).copied()
         };
         Ok(Self {
             half: offset_in(topics::HALF),
