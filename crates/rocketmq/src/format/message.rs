@@ -95,6 +95,9 @@ pub(crate) const INT_LEN: u64 = 4;
 pub(crate) const LONG_LEN: u64 = 8;
 /// The size of `totalSize` and the magic code, with which every record begins.
 pub(crate) const FRAME_LEN: u64 = 8;
+/// The length of the last property, if that holds the record's own checksum
+/// (`CommitLog.CRC32_RESERVED_LEN`).
+pub(crate) const PROPERTY_CRC_LEN: usize = 20;
 
 const BORN_HOST_V6: i32 = 1 << 4;
 const STORE_HOST_V6: i32 = 1 << 5;

@@ -14,8 +14,8 @@
 //!
 //! Space that belongs to no known message gets a rolled-back record, which is not dispatched.
 
-use super::record::{self, PROPERTY_CRC_LEN};
-use crate::format::message::{FILLER_FLAG, MESSAGE_MAGIC, MESSAGE_MAGIC_V2};
+use super::record;
+use crate::format::message::{self, FILLER_FLAG, MESSAGE_MAGIC, MESSAGE_MAGIC_V2};
 use crate::format::topics;
 use crate::records::MIN_RECORD_SIZE;
 use storescope_bytes::decode::crc::rocketmq_crc32;
@@ -62,7 +62,7 @@ pub(super) struct FillerPatch {
 /// message in `topic`.
 pub(super) fn min_filler_size(topic: &str, with_property_crc: bool) -> i64 {
     let crc = if with_property_crc {
-        PROPERTY_CRC_LEN
+        long_len(message::PROPERTY_CRC_LEN)
     } else {
         0
     };
@@ -77,7 +77,7 @@ pub(super) fn min_filler_size(topic: &str, with_property_crc: bool) -> i64 {
     };
     MIN_RECORD_SIZE
         .saturating_add(long_len(variable))
-        .saturating_add(crc.into())
+        .saturating_add(crc)
         .saturating_add(extra)
 }
 
@@ -135,7 +135,7 @@ impl Filler<'_> {
     /// Returns the length of the checksum property, which is 0 if the filler has none.
     fn crc_property_len(&self) -> usize {
         if self.with_property_crc {
-            usize::from(PROPERTY_CRC_LEN)
+            message::PROPERTY_CRC_LEN
         } else {
             0
         }

@@ -177,9 +177,8 @@ fn restore_properties(record: &mut [u8], length_at: usize) -> Option<usize> {
 
 /// Replaces the end of the record with the property that holds the checksum of the rest.
 pub(crate) fn restore_property_crc(record: &mut Vec<u8>, properties_len: usize) -> Option<()> {
-    let crc_len = usize::from(PROPERTY_CRC_LEN);
-    record.truncate(record.len().checked_sub(crc_len)?);
-    if properties_len > crc_len
+    record.truncate(record.len().checked_sub(message::PROPERTY_CRC_LEN)?);
+    if properties_len > message::PROPERTY_CRC_LEN
         && let Some(last) = record.last_mut()
     {
         // Terminate the last property, which may be torn.
@@ -253,8 +252,6 @@ fn overwrite(record: &mut [u8], at: usize, bytes: &[u8]) {
     }
 }
 
-/// The length of the property that holds a record's own checksum (`CommitLog.CRC32_RESERVED_LEN`).
-pub(crate) const PROPERTY_CRC_LEN: u8 = 20;
 const PROPERTY_SEPARATOR: u8 = 2;
 const BODY_CRC_AT: usize = 8;
 const QUEUE_ID_AT: usize = 12;

@@ -16,11 +16,11 @@ use crate::contents::inspect::settings_of;
 use crate::format::checkpoint::{self, Checkpoint, parse_checkpoint};
 use crate::format::consume_queue::UNIT;
 use crate::format::layout::{self, FileRole, Layout, QueueKey};
-use crate::format::message::{Host, RecordHeaderAndBody};
+use crate::format::message::{self, Host, RecordHeaderAndBody};
 use crate::format::topics;
 use crate::open::detect_version::detect_version;
 use crate::release::Release;
-use crate::repairs::record::{PROPERTY_CRC_LEN, restore_property_crc};
+use crate::repairs::record::restore_property_crc;
 use crate::startup;
 use crate::startup::common::store_log::format_timestamp;
 use storescope_bytes::decode::Cursor;
@@ -193,7 +193,7 @@ fn append_messages(
         let mut properties = encode_properties(spec, queue_offset);
         if with_property_crc {
             // This is the room for a separator and the checksum.
-            properties.extend((0..=PROPERTY_CRC_LEN).map(|_| ' '));
+            properties.extend((0..=message::PROPERTY_CRC_LEN).map(|_| ' '));
         }
         let body = spec.body_of(number);
         let encode_at = |physical_offset| {

@@ -409,9 +409,6 @@ pub(super) fn check_dup_info(properties: &[u8]) -> Result<(), RejectReason> {
     Err(RejectReason::DupInfo { found })
 }
 
-/// `CommitLog.CRC32_RESERVED_LEN`: the last bytes of a record, which hold its property CRC.
-pub(super) const PROPERTY_CRC_LEN: usize = 20;
-
 /// Verifies the CRC that `forceVerifyPropCRC` requires. It is stored in the `__CRC32#` property as
 /// ten decimal digits, least significant first, and covers all but the last twenty bytes of the
 /// record. The record is assumed to end at the parser's position and to start `totalSize` bytes
@@ -436,7 +433,7 @@ pub(super) fn check_property_crc(
     let start = end.saturating_sub(num::usize_of(num::pos_of(i64::from(total_size))));
     // If the record is shorter than the CRC property, the CRC covers no bytes.
     let covered = consumed
-        .get(start..end.saturating_sub(PROPERTY_CRC_LEN))
+        .get(start..end.saturating_sub(message::PROPERTY_CRC_LEN))
         .unwrap_or(&[]);
     let computed = rocketmq_crc32(covered);
     if stored != computed && options.has_rule(&rules::CHECK_PROPERTY_CRC) {

@@ -280,7 +280,7 @@ fn has_intact_fields(
 /// `enabledAppendPropCRC` writes it.
 #[inline(always)]
 fn has_property_crc(record: &[u8], size: i32, properties: &[u8]) -> bool {
-    let last = properties.last_chunk::<{ check_message::PROPERTY_CRC_LEN }>();
+    let last = properties.last_chunk::<{ message::PROPERTY_CRC_LEN }>();
     last.is_some_and(|last| last.starts_with(b"__CRC32#"))
         && check_message::check_property_crc(record, size, properties, integrity_options()).is_ok()
 }
