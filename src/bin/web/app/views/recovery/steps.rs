@@ -158,6 +158,7 @@ fn render_each_step(view: &ViewProps, summary: &Summary, steps: &[DescribedStep]
             });
         // Nobody should run a command that was worked out for the past.
         let commands = Vec::from_iter(commands.filter(|_| !view.loaded.starts_in_the_past()));
+        let has_incident_button = has_files && saves_incident(steps, step);
         let has_placeholder = commands.iter().any(|it| it.subcommand.is_some());
         html! {
             <li>
@@ -169,12 +170,12 @@ fn render_each_step(view: &ViewProps, summary: &Summary, steps: &[DescribedStep]
                 <div class="row">
                     { render_copy_button(view.language, &view.copy, &commands) }
                     { render_plan_button(view, step) }
-                    if has_files && saves_incident(steps, step) {
+                    if has_incident_button {
                         <IncidentButton ..view.clone() />
                     } else {
                         { for step.commands.iter().filter_map(export_button) }
                     }
-                    { render_list_button(view, step) }
+                    { render_list_button(view, step, has_incident_button) }
                     { render_only_copy_button(view, step) }
                 </div>
             </li>
@@ -251,11 +252,19 @@ fn render_plan_button(view: &ViewProps, step: &DescribedStep) -> Option<Html> {
 }
 
 /// Renders the button that does the work of `storescope losses`.
-fn render_list_button(view: &ViewProps, step: &DescribedStep) -> Option<Html> {
-    if !runs(step, "losses") || step.commands.iter().any(ShellCommand::is_after_repair) {
+fn render_list_button(
+    view: &ViewProps,
+    step: &DescribedStep,
+    has_incident_button: bool,
+) -> Option<Html> {
+    let is_after_repair = step.commands.iter().any(ShellCommand::is_after_repair);
+    // The list after a repair is in the incident folder, and needs the files.
+    let is_offered = !is_after_repair || !has_incident_button && view.loaded.has_file_contents();
+    if !runs(step, "losses") || !is_offered {
         return None;
     }
     let route = match view.route.state {
+        _ if is_after_repair => view.route.in_state(StoreState::Repaired),
         StoreState::Repaired => view.route.in_state(StoreState::Started),
         _ => view.route.clone(),
     };

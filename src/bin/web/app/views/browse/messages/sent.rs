@@ -10,7 +10,7 @@ use js_sys::Uint8Array;
 use storescope_language::{Language, keys};
 use storescope_view::protocol::MissingKeys;
 use storescope_view::results::sent_keys::SentKeys;
-use web_sys::{File, HtmlInputElement};
+use web_sys::{File, HtmlInputElement, Url};
 use yew::prelude::*;
 
 const FILE_NAME: &str = "missing-messages.csv";
@@ -21,6 +21,15 @@ enum Comparison {
     /// It has the URL of the file with all missing messages.
     Done(String, MissingKeys),
     Failed(String),
+}
+
+impl Drop for Comparison {
+    fn drop(&mut self) {
+        if let Self::Done(url, _) = self {
+            // This fails only for a text that is no URL.
+            let _ = Url::revoke_object_url(url);
+        }
+    }
 }
 
 #[component]
