@@ -1,8 +1,8 @@
 //! Stores whose broker has already restarted after the damage, and taken traffic.
 
 use crate::support::incidents::{incident, json, operation, overwrite};
-use crate::support::scratch::{run, stdout};
-use crate::support::steps::{assert_says, run_printed_repair, screen};
+use crate::support::scratch::{Scratch, run, stdout};
+use crate::support::steps::{assert_says, run_in_shell, run_printed_repair, screen};
 use std::fs;
 
 /// With fillers instead, a real consumer missed 197 intact messages beside the stale entries.
@@ -152,4 +152,95 @@ fn nodes_are_compared_by_the_epoch_files_that_their_settings_name() {
     let output = crate::support::steps::run_in_shell(command, &store.store);
     assert!(stdout(&output).contains("m/broker.conf"), "{output:?}");
     assert!(!stdout(&output).contains("no store has the epoch file"));
+}
+
+/// On real brokers, such startups had truncated 25 and 40 records that no file showed.
+#[test]
+fn a_kafka_node_that_has_started_after_a_crash_asks_for_its_log_and_then_gives_the_period() {
+    let store = incident("kafka-restarted-in-the-same-epoch").with("--replicas 1");
+    let question = "Only server.log shows whether that startup truncated";
+    assert_says(
+        &store,
+        &["has already started after a crash, at 20", question],
+    );
+    assert!(stdout(&store.run("check --json")).contains("k-started-after-crash"));
+    assert!(!screen(&incident("kafka-killed")).contains(question));
+
+    let log = "INFO Kafka version: 3.9.2\n\
+        WARN [LogLoader partition=payments-1, dir=/data] Corruption found in segment 0, truncating to offset 311\n";
+    fs::write(store.store.join("server.log"), log).unwrap();
+    let text = screen(&store);
+    assert!(
+        !text.contains(question) && !text.contains("dated"),
+        "{text}"
+    );
+    assert!(stdout(&store.run("check --json")).contains("k-truncated-in-log"));
+    assert_says(&store, &["what they sent to payments-1 between 20"]);
+}
+
+/// The group would skip the first of the records that the folder sends again.
+#[test]
+fn a_start_without_the_advised_repair_gets_the_resets_that_it_needs() {
+    let store = incident("kafka-restarted-in-the-same-epoch").with("--replicas 1");
+    fs::remove_file(store.store.join("recovery-point-offset-checkpoint")).unwrap();
+    overwrite(
+        &store.store.join("payments-1/00000000000000000000.log"),
+        60_000,
+        b"!",
+    );
+    let advice = json(&store, "recover")["advice"].to_string();
+    // The repair of one partition does not undo the earlier truncation of the other.
+    assert!(
+        advice.contains("--in-place") && advice.contains("payments:0 --reset"),
+        "{advice}"
+    );
+    assert!(!advice.contains("payments:1 --reset"), "{advice}");
+    let folder = store.store.with_file_name("incident");
+    let output = store.run(&format!("report --incident {}", folder.display()));
+    let words = stdout(&output).split_whitespace();
+    let text = Vec::from_iter(words.filter(|word| *word != "\\")).join(" ");
+    let reset = text.find("--topic payments:1 --reset-offsets --to-offset 311");
+    assert!(
+        reset.is_some() && reset < text.find("ResendKafka.java"),
+        "{text}"
+    );
+}
+
+/// A real 3.9.2 node has truncated the damaged copy, and has then taken three records.
+#[test]
+fn the_records_that_only_an_older_copy_has_are_exported_and_the_rest_gets_its_period() {
+    let both = Scratch::unpack("copies/kafka-restarted");
+    let shell = |line: &str| {
+        let output = run_in_shell(&format!("storescope {line}"), &both.store);
+        Vec::from_iter(stdout(&output).split_whitespace()).join(" ")
+    };
+    let at = "--at 2027-01-10T13:00Z";
+    assert!(shell(&format!("recover now {at}")).contains("no record will be lost"));
+    let advice = shell(&format!("recover now older {at}"));
+    for part in [
+        "truncated orders-0 at offset 908",
+        "storescope report now older",
+        "between 2027-",
+    ] {
+        assert!(advice.contains(part), "{advice}");
+    }
+    let ids = shell(&format!("check now older {at} --json"));
+    assert!(ids.contains("k-truncated-in-copy") && ids.contains("k-truncated-beyond-copy"));
+    // The copy is no replica that could lead, and nothing is spliced from it.
+    let plans = shell(&format!("plan now older {at}"));
+    assert!(
+        !plans.contains("leading") && !plans.contains("other node"),
+        "{plans}"
+    );
+
+    shell(&format!("report now older {at} --incident incident"));
+    let export = fs::read_to_string(both.store.join("incident/resend.jsonl")).unwrap();
+    assert_eq!(export.lines().count(), 39);
+    let repair = shell(&format!("repair now older {at} --in-place"));
+    assert!(
+        repair.contains("Start the broker") && !repair.contains("incomplete"),
+        "{repair}"
+    );
+    let swapped = shell(&format!("plan older now {at}"));
+    assert!(!swapped.contains("older copy"), "{swapped}");
 }

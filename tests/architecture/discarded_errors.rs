@@ -59,6 +59,8 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
         "The error is a failed read of an input file. The store has recorded it, and `input::failed_read_findings` limits the result.",
         &[
             ("rocketmq/earlier_truncation/logged", "pause_at"),
+            ("kafka/salvage/mod", "period_at"),
+            ("engine/analysis/compare", "is_older_copy"),
             ("engine/analysis/evidence", "checksum_files consumer_offsets damaged_ranges"),
             ("bin/storescope/commands/dump", "end_of_data"),
             ("model/broker/config", "read_exact_at"),
@@ -159,6 +161,7 @@ const EXCEPTIONS: &[(&str, &[(&str, &str)])] = &[
             ("engine/input/nodes", "open"),
             ("engine/operations/mod", "open"),
             ("kafka/contents/dump", "crc"),
+            ("kafka/salvage/older_copy", "crc"),
             ("rocksdb/block", "decompress"),
         ],
     ),

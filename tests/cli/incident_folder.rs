@@ -138,6 +138,14 @@ fn the_next_stop_neither_resets_the_groups_nor_sends_the_messages_again() {
         read(&first.with_file_name("incident-2"), "resend.jsonl"),
         ""
     );
+
+    // An export that cannot be sent neither stops the next folder nor stands in for it.
+    let export = read(&first, "resend.jsonl");
+    fs::write(first.join("resend.jsonl"), format!("{export}edited")).unwrap();
+    fs::write(store.store.join("lock"), "lock once more").unwrap();
+    shell("report --incident incident-3");
+    let again = read(&first.with_file_name("incident-3"), "resend.jsonl");
+    assert_eq!(again.lines().count(), export.lines().count());
 }
 
 #[test]

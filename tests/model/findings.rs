@@ -16,7 +16,7 @@ use storescope_language::Language;
 const TABLE: &str = "tests/model/findings.tsv";
 const UNTESTED: &str = "untested";
 /// The number of untested findings. Never raise it: a new finding needs a case or a test.
-const UNTESTED_COUNT: usize = 56;
+const UNTESTED_COUNT: usize = 55;
 
 /// Returns the ids of all findings. Another test makes sure that each has a text.
 fn all_ids() -> BTreeSet<&'static str> {

@@ -87,7 +87,12 @@ impl Grounds<'_> {
                 Headline::Precondition(Box::new(finding.clone()))
             }
             (_, Some(Doubt::Limited | Doubt::NotAssessed)) => Headline::NoAdvice,
-            _ if let Some(intact) = self.exportable_messages() => Headline::CopyNow(intact),
+            _ if let Some(intact) = self
+                .exportable_messages()
+                .filter(|_| !self.has_older_copy()) =>
+            {
+                Headline::CopyNow(intact)
+            }
             _ if self.action == AdvisedAction::Start => self.start_headline(),
             _ => self.wait_headline(),
         }
@@ -96,10 +101,18 @@ impl Grounds<'_> {
     /// Returns how many messages an earlier startup truncated that can still be exported.
     pub(super) fn exportable_messages(&self) -> Option<u64> {
         self.advised_plan()?;
-        let mut problems = self.problems.iter();
-        let problem = problems.find(|it| it.remedies.contains(&Remedy::Export))?;
-        let finding = history::main_earlier_truncation_finding(problem.findings.iter())?;
-        Some(history::intact_truncated_message_count(finding))
+        let problems = self.problems.iter();
+        problems
+            .filter(|it| it.remedies.contains(&Remedy::Export))
+            .filter_map(|it| history::main_earlier_truncation_finding(it.findings.iter()))
+            .map(history::intact_truncated_message_count)
+            .reduce(u64::saturating_add)
+    }
+
+    /// Returns true if the truncated messages are in files that the broker cannot overwrite.
+    fn has_older_copy(&self) -> bool {
+        let mut findings = self.problems.iter().flat_map(|it| &it.findings);
+        findings.any(|it| it.is(FindingRole::InOlderCopy))
     }
 
     fn start_headline(&self) -> Headline {

@@ -124,6 +124,8 @@ pub enum FindingRole {
     /// Data or committed offsets expire, only because time has passed.
     Expires,
     EarlierTruncation,
+    /// An older copy of the node has the truncated messages.
+    InOlderCopy,
     /// It belongs to the problem of an earlier truncation, and not to that of the next startup.
     FollowsEarlierTruncation,
     /// The running broker aborts a committed transaction, whose records no export then has.

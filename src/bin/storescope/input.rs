@@ -75,10 +75,12 @@ pub fn open_again(args: &mut CommonArgs, unedited: &Store) -> Result<Analysis, S
     prepare(args, analysis, &OtherNodes::default())
 }
 
-/// Like [`open_for_command`], but attaches the other stores as replicas, and also returns them.
+/// Like [`open_for_command`], but attaches the other stores, and returns those that are replicas.
 pub fn open_with_other_nodes(args: &mut CommonArgs) -> Result<(Analysis, OtherNodes), String> {
-    let (analysis, others) = (open_first(args)?, OtherNodes::open(args)?);
-    Ok((prepare(args, analysis, &others)?, others))
+    let (analysis, mut others) = (open_first(args)?, OtherNodes::open(args)?);
+    let analysis = prepare(args, analysis, &others)?;
+    others.0.retain(|(_, it)| !analysis.has_older_copy(it));
+    Ok((analysis, others))
 }
 
 fn prepare(
@@ -103,6 +105,7 @@ fn prepare(
 pub fn invocation(args: &CommonArgs, opened: &OpenedStore) -> Invocation {
     let mut invocation = undo_path::with_existing_outputs(Invocation {
         undo_file: undo_path::for_store(args),
+        has_older_copies: opened.store.replicas.is_empty() && !opened.store.older_copies.is_empty(),
         ..invocation_of_paths(args)
     });
     // A capsule is not the store.

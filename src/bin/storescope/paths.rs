@@ -5,12 +5,14 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use storescope_bytes::store::disk;
 use storescope_bytes::store::host::Host;
+use storescope_engine::Analysis;
 use storescope_engine::input::{DirectoryIdentity, DirectoryRelation};
+use storescope_model::broker::RecoveryOptions;
 
 /// What several paths mean to a command.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Grouping {
-    /// They are the directories of one broker.
+    /// They are the directories of one broker, and then any older copies of them.
     OneStore,
     /// They are the directories of one broker, and then those of its replicas.
     StoreAndReplicas,
@@ -49,8 +51,24 @@ pub fn group_into_stores(
                     .to_owned(),
             ),
         },
-        _ => require_one_broker(paths).map(|()| vec![paths.to_vec()]),
+        _ => require_one_broker(paths).map(|()| match group_by_broker(paths) {
+            stores if are_store_and_older_copies(&stores) => stores,
+            _ => vec![paths.to_vec()],
+        }),
     }
+}
+
+/// Only the logs tell an older copy from a directory of the broker that has the same partitions.
+fn are_store_and_older_copies(stores: &[Vec<PathBuf>]) -> bool {
+    let open = |paths: &Vec<PathBuf>| {
+        let files = Analysis::list_files(paths, &mut drop).ok()?;
+        Analysis::from_files(files, &RecoveryOptions::default(), &mut drop).ok()
+    };
+    let [own, others @ ..] = stores else {
+        return false;
+    };
+    let is_older = |own: &Analysis, other| open(other).is_some_and(|it| own.has_older_copy(&it));
+    !others.is_empty() && open(own).is_some_and(|own| others.iter().all(|it| is_older(&own, it)))
 }
 
 /// Returns true unless `paths` are the parts of one broker's store.

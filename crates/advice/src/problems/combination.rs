@@ -97,7 +97,7 @@ impl Combination<'_> {
             let known = position_of(outcome, &self.problems, finding);
             let index = known.unwrap_or_else(|| attach(outcome, &mut self.problems, finding));
             if let Some(problem) = self.problems.get_mut(index)
-                && finding.is(FindingRole::SetsOffsets)
+                && finding.is(FindingRole::FollowsEarlierTruncation)
             {
                 let finding = finding.clone();
                 give(problem, Remedy::ByHand { finding });
@@ -177,6 +177,14 @@ impl Combination<'_> {
             .iter()
             .filter(|it| it.cause.kind == CauseKind::Failure);
         let failures = BTreeSet::from_iter(failures.filter_map(|it| self.find(it)));
+        // No trial of a repair looks for the findings about the past again.
+        let past = Plan::unrepaired(self.plans)
+            .into_iter()
+            .flat_map(|it| &it.history);
+        let past = past.filter(|it| it.is(FindingRole::FollowsEarlierTruncation));
+        let past = BTreeSet::from_iter(past.map(|it| identity(outcome, it)));
+        let outlasts_repairs =
+            |it: &Finding| outlasts_repairs(it) || past.contains(&identity(outcome, it));
         let lasts = |finding: &Finding| outlasts_repairs(finding) && !plan.copies_from_replica();
         for problem in &mut self.problems {
             let remedies = &mut problem.remedies;

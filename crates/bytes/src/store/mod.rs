@@ -179,6 +179,8 @@ pub struct Store {
     pub accesses: access::OwnershipMap,
     /// The stores of other nodes with the same logs. A repair plan may copy data from them.
     pub replicas: Rc<[Store]>,
+    /// Copies of this node from before a truncation. Their truncated messages can be exported.
+    pub older_copies: Rc<[Store]>,
     /// The settings that name the broker, from the file that was found with this store. They show
     /// whether another store is a replica.
     pub host_settings: Rc<BTreeMap<String, String>>,

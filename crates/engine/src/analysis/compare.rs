@@ -68,14 +68,24 @@ impl Analysis {
         Ok(())
     }
 
+    /// Returns true if `other` is a copy of this node from before a truncation.
+    pub fn has_older_copy(&self, other: &Self) -> bool {
+        let salvager = input::model_for(self.store(), self.options()).salvager();
+        salvager.is_some_and(|it| {
+            it.is_older_copy(self.store(), other.store())
+                .unwrap_or(false)
+        })
+    }
+
     /// Lets the plans copy damaged ranges from `replicas`. A node of another cluster or broker
-    /// group is never used.
+    /// group is never used. An [older copy](Self::has_older_copy) is exported from instead.
     pub fn with_replicas(mut self, replicas: &[Self]) -> Self {
         if !replicas.is_empty() {
-            let stores = replicas.iter().map(|replica| replica.store().clone());
-            Rc::make_mut(&mut self.opened)
-                .store
-                .set_replicas(stores.collect());
+            let (older, others): (Vec<_>, _) =
+                replicas.iter().partition(|it| self.has_older_copy(it));
+            let stores = |all: Vec<&Self>| all.into_iter().map(|it| it.store().clone()).collect();
+            let store = &mut Rc::make_mut(&mut self.opened).store;
+            (store.older_copies, store.replicas) = (stores(older), stores(others));
             self.answers = Answers::default();
         }
         self

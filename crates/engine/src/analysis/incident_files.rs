@@ -3,11 +3,13 @@
 use super::Analysis;
 use super::export::{ExportedLine, ExportedSet};
 use super::incident::{Listing, LossLists};
+use crate::SimulationError;
 use std::collections::HashSet;
 use std::error::Error;
 use std::io::{self, Write};
 use storescope_language::escape::escape_control;
 use storescope_model::Progress;
+use storescope_model::broker::RecoveryOptions;
 use storescope_model::result::losses::Loss;
 use storescope_model::result::plan::Plan;
 use storescope_view::incident::{self as files, IncidentRecord, RecordedStart};
@@ -47,11 +49,18 @@ impl<W: Write> Lists<W> {
         }
     }
 
-    /// Returns the two files, and adds the other exports that they rely on to `record`.
-    pub fn finish(self, record: &mut IncidentRecord) -> io::Result<[(&'static str, W); 2]> {
+    /// Returns the two files, and the resend program if there is anything to send. Adds the other
+    /// exports that they rely on to `record`.
+    pub fn finish(
+        self,
+        record: &mut IncidentRecord,
+    ) -> io::Result<([(&'static str, W); 2], Option<NamedBytes>)> {
         record.earlier_exports.extend(self.used);
         let lists = [(files::RESEND, self.resend), (files::LOST, self.lost)];
-        self.written.map(|()| lists)
+        let (name, source) = files::resend_program(record.has_partitions);
+        let is_needed = self.has_exports || !record.earlier_exports.is_empty();
+        let program = is_needed.then(|| (name, source.into()));
+        self.written.map(|()| (lists, program))
     }
 }
 
@@ -93,11 +102,26 @@ impl Analysis {
         progress: &mut dyn FnMut(Progress),
     ) -> Result<Vec<NamedBytes>, Box<dyn Error>> {
         let account = self.list_incident(plan, &mut listing, progress)?;
+        let chosen = self.with_options(&RecoveryOptions {
+            chosen_plan: Some(start.plan),
+            ..self.options().clone()
+        });
+        let mut follows_plan = |analysis: &Self| -> Result<bool, SimulationError> {
+            let best = Plan::best_local(analysis.plans(progress)?);
+            Ok(best.is_some_and(|best| best.remedies == plan.remedies))
+        };
+        // The groups need other offsets after another plan than the advised one.
+        let (described, index, is_advised) = match follows_plan(self)? {
+            true => (self, start.plan, true),
+            false if follows_plan(&chosen)? => (&chosen, 0, true),
+            false => (self, start.plan, false),
+        };
         let (record, time_ms) = (listing.record, start.time_ms);
         record.address = self.client_address(record.has_partitions);
         let saved = self.record_saved(record, &account.lost, progress)?;
         record.add_start(RecordedStart {
-            is_advised: Plan::best_local(self.plans(progress)?) == Some(plan),
+            plan: index,
+            is_advised,
             has_unlisted_losses: account.has_unlisted_losses,
             saved,
             ..start
@@ -105,7 +129,7 @@ impl Analysis {
         if record.starts.len() > 1 {
             return Ok(Vec::new());
         }
-        let (capsule, mut bytes) = (self.capsule_of_advice(time_ms, progress)?, Vec::new());
+        let (capsule, mut bytes) = (described.capsule_of_advice(time_ms, progress)?, Vec::new());
         capsule.write(&mut bytes)?;
         Ok(vec![
             (files::NAMES, capsule.table_as_json().into_bytes()),

@@ -13,7 +13,7 @@ const MAX_OTHER_NAMES: usize = 10;
 /// they were opened. The first finding gives one file with the offset and the cause. A second one
 /// names any other files.
 pub fn failed_read_findings(store: &Store) -> Vec<Finding> {
-    let stores = std::iter::once(store).chain(store.replicas.iter());
+    let stores = std::iter::once(store).chain(store.replicas.iter().chain(&*store.older_copies));
     let failures: Vec<_> = stores
         .flat_map(|store| store.failed_reads.by_file())
         .collect();

@@ -196,6 +196,9 @@ pub(crate) fn assess(
     if options.has_no_backup && Plan::best_local(&plans).is_some_and(Plan::is_served) {
         plans.retain(|plan| !plan.needs_a_backup());
     }
+    if let Some(up_to_chosen) = options.chosen_plan.and_then(|at| plans.get_mut(..=at)) {
+        up_to_chosen.rotate_right(1);
+    }
     let mut all = problems::combine(outcome, &mut plans, revealed);
     if options.has_no_backup {
         problems::do_without_copy(&plans, &mut all);

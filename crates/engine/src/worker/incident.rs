@@ -26,13 +26,13 @@ impl StoreSession {
     /// Writes the files that `repair --in-place` would save, without an undo file.
     pub(super) fn export_incident(
         &mut self,
-        (program, language): (String, Language),
+        language: Language,
         now_ms: i64,
         zip: &mut impl Write,
         progress: &mut dyn FnMut(Progress),
     ) -> Result<(), WorkerError> {
         self.analysis.set_scope(AssessmentScope::default());
-        let files = self.incident_files(program, language, now_ms, progress);
+        let files = self.incident_files(language, now_ms, progress);
         let files = files.map_err(|error| WorkerError::Input(error.to_string()))?;
         let entries = Vec::from_iter(files.iter().map(|(name, bytes)| (*name, bytes.as_slice())));
         write_zip(&entries, zip).map_err(|error| WorkerError::Input(error.to_string()))
@@ -40,7 +40,6 @@ impl StoreSession {
 
     fn incident_files(
         &self,
-        program: String,
         language: Language,
         now_ms: i64,
         progress: &mut dyn FnMut(Progress),
@@ -65,11 +64,8 @@ impl StoreSession {
             partitions: None,
         };
         let mut all = analysis.record_incident(plan, start, listing, progress)?;
-        all.extend(
-            (lists.has_exports)
-                .then(|| (files::program_name(has_partitions), program.into_bytes())),
-        );
-        let [resend, lost] = lists.finish(&mut record)?;
+        let ([resend, lost], program) = lists.finish(&mut record)?;
+        all.extend(program);
         record.count(str::from_utf8(&lost.1)?);
         for line in str::from_utf8(&resend.1)?.lines() {
             Journal::default().count(line, &mut record)?;

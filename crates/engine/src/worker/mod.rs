@@ -640,7 +640,7 @@ fn is_export(question: &Question) -> bool {
             | Question::RowLines(_)
             | Question::Znodes
             | Question::Sent { .. }
-            | Question::Incident { .. }
+            | Question::Incident(_)
             | Question::Script { .. }
             | Question::Archive { .. }
             | Question::LossLines { .. }

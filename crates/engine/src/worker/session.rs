@@ -434,12 +434,10 @@ impl StoreSession {
             Question::RowLines(filter) => Answer::Messages(write_download(download, |out| {
                 Ok((PENDING_URL, self.save_rows(&filter, out, progress)?))
             })),
-            Question::Incident { program, language } => {
-                Answer::Archive(write_download(download, |zip| {
-                    self.export_incident((program, language), now_ms, zip, progress)?;
-                    Ok(PENDING_URL)
-                }))
-            }
+            Question::Incident(language) => Answer::Archive(write_download(download, |zip| {
+                self.export_incident(language, now_ms, zip, progress)?;
+                Ok(PENDING_URL)
+            })),
             Question::Sent { sent, language } => Answer::Sent(write_download(download, |csv| {
                 Ok((
                     PENDING_URL,

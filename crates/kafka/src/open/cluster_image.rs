@@ -63,6 +63,10 @@ pub struct ClusterImage {
     pub(crate) last_epoch: i32,
     /// The epoch of each registered broker, by its id.
     pub(crate) registered: BTreeMap<i64, i64>,
+    /// The brokers that have begun a controlled shutdown since they registered.
+    shutting_down: BTreeSet<i64>,
+    /// When each broker last registered again without such a shutdown, as after a crash.
+    pub(crate) registered_after_crash_ms: BTreeMap<i64, i64>,
     /// The id and the epoch in the first change to a registration that no record has created.
     pub(crate) lost_registration: Option<(i64, i64)>,
     /// The first producer id that no broker has been given.
@@ -246,7 +250,7 @@ impl ClusterImage {
         let Some(fields) = &record.members else {
             return;
         };
-        // Only mandatory fields are read this way, which every decoded record has.
+        // An absent optional field has the default 0.
         let number = |name| schema::number(fields, name).unwrap_or(0);
         match record.name {
             "TopicRecord" => self.create_topic(fields),
@@ -260,10 +264,7 @@ impl ClusterImage {
                 self.version_level = Some(number("featureLevel"));
                 self.loads_version = true;
             }
-            "RegisterBrokerRecord" => {
-                self.registered
-                    .insert(number("brokerId"), number("brokerEpoch"));
-            }
+            "RegisterBrokerRecord" => self.register(number("brokerId"), number("brokerEpoch")),
             "UnregisterBrokerRecord" => {
                 let registered_epoch = self.registered.remove(&number("brokerId"));
                 self.has_dangling_record |= registered_epoch != Some(number("brokerEpoch"));
@@ -279,6 +280,19 @@ impl ClusterImage {
             "ProducerIdsRecord" => self.next_producer_id = number("nextProducerId"),
             "ConfigRecord" => self.update_config(fields),
             _ => {}
+        }
+        if number("inControlledShutdown") == 1 {
+            self.shutting_down.insert(number("brokerId"));
+        }
+    }
+
+    fn register(&mut self, broker: i64, epoch: i64) {
+        /// 3.3-IV3, the first metadata version that records a controlled shutdown.
+        const RECORDS_SHUTDOWNS: i64 = 7;
+        let has_restarted = (self.registered.insert(broker, epoch)).is_some_and(|it| it != epoch);
+        let has_shut_down = self.shutting_down.remove(&broker);
+        if has_restarted && !has_shut_down && self.version_level >= Some(RECORDS_SHUTDOWNS) {
+            (self.registered_after_crash_ms).extend(self.time_ms.map(|time| (broker, time)));
         }
     }
 

@@ -8,6 +8,8 @@ mod log_copy;
 mod log_reader;
 mod logged_failure;
 mod membership;
+mod older_copy;
+mod past_crash;
 mod quorum_copy;
 mod repaired_copy;
 mod skipped;
@@ -85,7 +87,14 @@ impl Salvager for KafkaSalvager {
         store: &Store,
         options: &RecoveryOptions,
     ) -> Result<Vec<Finding>, ReadError> {
-        truncation::earlier_truncation_findings(store, options)
+        let mut findings = truncation::earlier_truncation_findings(store, options)?;
+        findings.extend(older_copy::findings(store)?);
+        findings.extend(past_crash::finding(store)?);
+        Ok(findings)
+    }
+
+    fn is_older_copy(&self, store: &Store, other: &Store) -> Result<bool, ReadError> {
+        Ok(!older_copy::truncated_tails(store, other)?.is_empty())
     }
 
     fn read_log(
@@ -103,7 +112,7 @@ impl Salvager for KafkaSalvager {
         inspect::inspect_damaged_record(bytes)
     }
 
-    fn logged_truncations(&self, _store: &Store, server_log: &str) -> Vec<Finding> {
+    fn logged_truncations(&self, store: &Store, server_log: &str) -> Vec<Finding> {
         let patterns = history_patterns::ALL
             .iter()
             .filter(|pattern| pattern.id == history_patterns::CORRUPTION);
@@ -116,7 +125,15 @@ impl Salvager for KafkaSalvager {
             let scope = Scope::partition(&StorePath::new(name));
             let topic = parse_dir_name(name, &[])?.topic;
             let of_producers = (!crate::topics::is_internal(&topic)).then(|| partition.clone());
-            let mut facts = facts! { partition = partition, offset = offset?, time = time? };
+            let offset = offset?;
+            let number = offset
+                .as_number()
+                .or_else(|| offset.as_text()?.parse().ok())?;
+            let mut facts = truncation::period_at(store, name, number).unwrap_or_default();
+            facts.extend(facts! { partition = partition, offset = offset });
+            // A log's layout need not have dates.
+            let time = time.filter(|time| time.as_text() != Some(""));
+            facts.extend(time.map(|time| ("time".into(), time)));
             facts.extend(of_producers.map(|name| ("path".into(), name)));
             Some(Finding::new(ids::K_TRUNCATED_IN_LOG, Severity::Warning, None, facts).about(scope))
         };

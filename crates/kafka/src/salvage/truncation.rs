@@ -32,7 +32,7 @@ use storescope_model::contents::rows::RecoveredLogState;
 use storescope_model::facts;
 use storescope_model::history::MAX_LISTED;
 use storescope_model::replay::trace::StoreSnapshotPoint;
-use storescope_model::{Fact, Finding, Location, Scope, Severity};
+use storescope_model::{Fact, Facts, Finding, Location, Scope, Severity};
 
 /// The number of newest leader epochs whose start time is looked up. It is limited because each
 /// lookup reads the log.
@@ -282,11 +282,7 @@ fn truncation_finding(
         group = Fact::group(group),
         time = committed.time_ms,
     };
-    let since = batches.timestamp_at_offset(end.saturating_sub(1))?;
-    let period = since.zip(batches.timestamp_at_offset(end)?);
-    if let Some((since, restarted)) = period.filter(|(since, until)| (0..*until).contains(since)) {
-        facts.extend(facts! { since = since, restarted = restarted });
-    }
+    facts.extend(batches.period_at(end)?);
     let location = Some(Location::whole(&dir, 0));
     let finding = Finding::new(ids::K_TRUNCATED_EARLIER, Severity::Warning, location, facts);
     Ok(Some(
@@ -294,6 +290,13 @@ fn truncation_finding(
             .about(Scope::partition(&dir))
             .about(Scope::group(group)),
     ))
+}
+
+/// Returns the times around a truncation of `partition` at `offset`, as facts.
+pub(super) fn period_at(store: &Store, partition: &str, offset: i64) -> Result<Facts, ReadError> {
+    let (recovered, options) = (RecoveredLogState::default(), RecoveryOptions::default());
+    let logs = &mut SegmentLookup::new(store, &recovered, &options, StoreSnapshotPoint::Before);
+    BatchTimestampLookup::new(store, logs, partition).period_at(offset)
 }
 
 /// Reports a group that has committed the `new` offsets since a truncation, and may have begun to
@@ -336,6 +339,19 @@ impl<'l, 's> BatchTimestampLookup<'l, 's> {
             .filter_map(|entry| layout::offset_from_name(&entry.name).ok())
             .collect();
         Self { logs, dir, bases }
+    }
+
+    /// Returns the times of the last record before a truncation at `offset` and of the first after
+    /// it, as far as they exist and are in order.
+    fn period_at(&mut self, offset: i64) -> Result<Facts, ReadError> {
+        let since = self.timestamp_at_offset(offset.saturating_sub(1))?;
+        Ok(match (since, self.timestamp_at_offset(offset)?) {
+            (Some(since @ 0..), Some(restarted)) if since < restarted => {
+                facts! { since = since, restarted = restarted }
+            }
+            (Some(since @ 0..), None) => facts! { since = since },
+            _ => Facts::new(),
+        })
     }
 
     /// Returns the latest timestamp in the batch that contains `offset`.

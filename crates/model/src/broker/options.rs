@@ -61,6 +61,10 @@ pub struct RecoveryOptions {
     /// groups back.
     #[serde(skip)]
     pub replayed_restarts: Vec<i64>,
+    /// The index of the plan that the operator has chosen against the advice. That plan then comes
+    /// first, so that the steps are worked out for it.
+    #[serde(skip)]
+    pub chosen_plan: Option<usize>,
     /// How full the broker's own disk is, in percent. It replaces the usage of the disk that holds
     /// the files, which for a copy is another one.
     #[serde(default, skip_serializing_if = "Option::is_none")]

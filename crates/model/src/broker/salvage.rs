@@ -90,6 +90,12 @@ pub trait Salvager {
         options: &RecoveryOptions,
     ) -> Result<Vec<Finding>, ReadError>;
 
+    /// Returns true if `other` is a copy of the same node from before a truncation, and so has
+    /// messages whose offsets `store` has assigned again.
+    fn is_older_copy(&self, _store: &Store, _other: &Store) -> Result<bool, ReadError> {
+        Ok(false)
+    }
+
     /// Passes the records and the damage of the named log to `visit`, until it returns false. It
     /// begins at `from` or shortly before, and skips padding and unwritten space.
     fn read_log(

@@ -364,6 +364,7 @@ findings! {
         pub K_COMMITS_PARTIAL = "k-commits-partial" as FollowsLoss,
     }
     [Past, LostMessages, Measured, Resend] {
+        pub K_TRUNCATED_BEYOND_COPY = "k-truncated-beyond-copy" as FollowsLoss & FollowsEarlierTruncation,
         pub K_COMMIT_UNDONE = "k-commit-undone" as UndoneCommit in LogEnds,
         pub CHECKPOINT_LATER = "checkpoint-later" as LacksData in LogEnds,
         pub LOG_ENDS_BEFORE_INDEX = "log-ends-before-index" as LacksData in LogEnds,
@@ -375,6 +376,7 @@ findings! {
         pub K_SEGMENT_ABSENT = "k-segment-absent" as MissingLogFile in LogFiles,
         pub K_SEGMENT_GAP = "k-segment-gap" as LacksData in LogFiles,
         // A truncation whose data can still be exported precedes the others.
+        pub K_TRUNCATED_IN_COPY = "k-truncated-in-copy" as EarlierTruncation & InOlderCopy,
         pub K_TRUNCATED_SEGMENTS = "k-truncated-segments" as EarlierTruncation,
         pub K_TRUNCATED_EARLIER = "k-truncated-earlier" as EarlierTruncation,
         pub K_TRUNCATED_IN_LOG = "k-truncated-in-log" as EarlierTruncation,
@@ -711,6 +713,7 @@ findings! {
         pub K_DIRECTORIES_JOINED = "k-directories-joined" as JoinsDirectories,
         pub K_GROUPS_ELSEWHERE = "k-groups-elsewhere",
         pub K_FIRST_STARTUP = "k-first-startup",
+        pub K_STARTED_AFTER_CRASH = "k-started-after-crash",
         pub K_DIRECTORY_EMPTY = "k-directory-empty" as NoLog,
         pub K_ZOOKEEPER_UNREAD = "k-zookeeper-unread",
         pub K_TIERED_EPOCHS_LATE = "k-tiered-epochs-late",

@@ -1,6 +1,6 @@
 //! The result after the repair: `after.msgpack`. It is not redacted.
 
-use super::{IncidentRecord, RECORD, REPAIRED, RecordedStart};
+use super::{IncidentRecord, RECORD, REPAIRED};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use storescope_bytes::store::{Store, read_at_most};
@@ -35,11 +35,7 @@ impl RepairedResult {
             read_at_most(&**file, 0, u64::MAX).map_err(|error| format!("{path}: {error}"))
         };
         let record = IncidentRecord::parse(&read(RECORD)?)?;
-        let is_repaired = record
-            .starts
-            .first()
-            .is_some_and(RecordedStart::changes_files);
-        (is_repaired && !record.is_of_cluster)
+        (record.begins_with_repair() && !record.is_of_cluster)
             .then(|| decode_result(&read(REPAIRED)?))
             .transpose()
     }

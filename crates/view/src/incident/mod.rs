@@ -37,8 +37,18 @@ pub const TO_BE_SAVED: &str = "resend.jsonl.planned";
 pub const LOST: &str = "lost.csv";
 pub const REPORT: &str = "report.html";
 
-/// Returns the name of the resend program for a broker with or without partitions.
-pub fn program_name(has_partitions: bool) -> &'static str {
+/// Returns the file name and the source of the resend program for a broker with or without
+/// partitions.
+pub fn resend_program(has_partitions: bool) -> (&'static str, &'static str) {
+    const KAFKA: &str = include_str!("../../../../examples/resend/ResendKafka.java");
+    const ROCKETMQ: &str = include_str!("../../../../examples/resend/ResendRocketMq.java");
+    (
+        program_name(has_partitions),
+        if has_partitions { KAFKA } else { ROCKETMQ },
+    )
+}
+
+fn program_name(has_partitions: bool) -> &'static str {
     if has_partitions {
         "ResendKafka.java"
     } else {

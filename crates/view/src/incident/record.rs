@@ -48,6 +48,7 @@ pub struct RecordedStart {
     pub state: String,
     /// The index of its plan in the analysis of that state.
     pub plan: usize,
+    /// True if the steps of that analysis are for this plan.
     pub is_advised: bool,
     /// The path from the folder to the undo file, if the plan changes files.
     pub undo_file: Option<String>,
@@ -258,6 +259,13 @@ impl IncidentRecord {
 
     pub fn total(&self, count: impl Fn(&TopicAccount) -> u64) -> u64 {
         self.topics.values().map(count).sum()
+    }
+
+    /// Returns true if the folder's result is that of a repair, and not of the store as it was.
+    pub fn begins_with_repair(&self) -> bool {
+        self.starts
+            .first()
+            .is_some_and(RecordedStart::changes_files)
     }
 
     pub fn has_unlisted_losses(&self) -> bool {

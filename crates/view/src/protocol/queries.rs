@@ -233,9 +233,9 @@ pub enum Question {
     },
     /// Compares a producer's record with what consumers can read, and exports the rest as CSV.
     Sent { sent: SentKeys, language: Language },
-    /// Exports the incident folder of the advised steps as a .zip file. `program` is the source of
-    /// the broker's resend program. The answer is [`Answer::Archive`].
-    Incident { program: String, language: Language },
+    /// Exports the incident folder of the advised steps as a .zip file. The answer is
+    /// [`Answer::Archive`].
+    Incident(Language),
     /// Asks about the store after the advised repair. The answer is that of the inner question.
     /// `Losses`, `LostTopics` and `LossLines` cover only the user messages that stay lost.
     AfterRepair(Box<Question>),

@@ -22,6 +22,9 @@ pub struct Invocation {
     pub paths: Vec<String>,
     /// The stores of other nodes, from which a repair copies.
     pub other_stores: Vec<String>,
+    /// True if those are older copies of this node, which every command needs.
+    #[serde(default)]
+    pub has_older_copies: bool,
     /// The options that describe the store, such as `--broker`, with their values.
     pub options: Vec<(String, String)>,
     /// True if the analysis had `--full`.
@@ -70,6 +73,7 @@ impl Default for Invocation {
         Self {
             paths: vec![Self::PLACEHOLDER.to_owned()],
             other_stores: Vec::new(),
+            has_older_copies: false,
             options: Vec::new(),
             is_full: false,
             is_quick: false,
@@ -91,7 +95,10 @@ impl Invocation {
     /// Returns the storescope command `name` for this store, with further `arguments`.
     pub fn command(&self, name: &'static str, arguments: &[&str]) -> ShellCommand {
         let plans = ["plan", "repair"].contains(&name) || arguments.contains(&AFTER_REPAIR);
-        let others = self.other_stores.iter().filter(|_| plans);
+        let others = self
+            .other_stores
+            .iter()
+            .filter(|_| plans || self.has_older_copies);
         let mut words = vec![format!("storescope {name}")];
         let has_paths = name != "recover" || !self.may_gain_directories;
         words.extend(

@@ -28,9 +28,6 @@ use storescope_view::capsule;
 use storescope_view::cluster::shared::{ClusterStartup, SharedCluster};
 use storescope_view::incident::{self as files, IncidentRecord, RecordedStart, line_digest};
 
-const KAFKA_PROGRAM: &str = include_str!("../../../../examples/resend/ResendKafka.java");
-const ROCKETMQ_PROGRAM: &str = include_str!("../../../../examples/resend/ResendRocketMq.java");
-
 /// How the broker is to start.
 pub struct IntendedStart<'a> {
     pub plan: &'a Plan,
@@ -85,8 +82,10 @@ impl Contents {
         })?;
         for other in folders_in(folder_of(&folder.path)) {
             let (path, mut messages) = (other.join(files::RESEND), ExportedSet::default());
-            if other.file_name() != folder.path.file_name() && path.exists() {
-                read_export(&path, &mut messages, language)?;
+            // An export that cannot be read cannot be sent, so its messages are exported again.
+            if other.file_name() != folder.path.file_name()
+                && read_export(&path, &mut messages, language).is_ok()
+            {
                 lists.others.push((path.display().to_string(), messages));
             }
         }
@@ -154,18 +153,9 @@ impl Contents {
     }
 
     fn into_draft(mut self, mut small: Vec<NamedBytes>) -> Result<Draft> {
-        let has_exports = self.lists.has_exports;
-        let lists = self.lists.finish(&mut self.record)?;
+        let (lists, program) = self.lists.finish(&mut self.record)?;
         small.insert(0, (files::RECORD, self.record.to_json().into_bytes()));
-        if has_exports || !self.record.earlier_exports.is_empty() {
-            let has_partitions = self.record.has_partitions;
-            let program = if has_partitions {
-                KAFKA_PROGRAM
-            } else {
-                ROCKETMQ_PROGRAM
-            };
-            small.push((files::program_name(has_partitions), program.into()));
-        }
+        small.extend(program);
         let mut files = Vec::new();
         for (name, bytes) in small {
             files.push((name, file_with(self.folder.nearest_existing(), &bytes)?));

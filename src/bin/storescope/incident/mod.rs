@@ -164,13 +164,9 @@ impl Folder {
         // The user has not asked about the capsule.
         discard_notes_after(notes);
         let evidence = evidence.map_err(|error| unusable(error.to_string()))?;
-        let is_repaired = record
-            .starts
-            .first()
-            .is_some_and(RecordedStart::changes_files);
         let repaired = self
             .result_after_repair::<RepairedResult>()?
-            .filter(|_| is_repaired);
+            .filter(|_| record.begins_with_repair());
         Ok(IncidentSubject::Store(Box::new((
             evidence,
             repaired.map(RepairedResult::into_startup),

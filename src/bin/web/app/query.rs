@@ -226,7 +226,7 @@ queries! {
     ExportNodeMessages { options: Box<RecoveryOptions>, export: (usize, MessageExport), earlier: Vec<(usize, MessageExport)> }
         = Question::NodeMessages { options, export, earlier }
         => Answer::Messages(Result<(String, ExportSummary), String>);
-    ExportIncident { program: String, language: Language } = Question::Incident { program, language }
+    ExportIncident { language: Language } = Question::Incident(language)
         => Answer::Archive(Result<String, String>);
     CompareSent { sent: SentKeys, language: Language } = Question::Sent { sent, language }
         => Answer::Sent(Result<(String, MissingKeys), String>);

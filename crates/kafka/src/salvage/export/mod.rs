@@ -3,6 +3,7 @@
 
 pub(super) mod rows;
 
+use super::older_copy::{TruncatedTail, truncated_tails};
 use super::skipped::SkippedRanges;
 use super::truncation::truncated_segments;
 use crate::analysis::consumer::LoadedBroker;
@@ -321,6 +322,13 @@ pub(super) fn export(
             exporter.export_partition(&name, dir, service, lost.as_ref())?;
         }
     }
+    for copy in store.older_copies.iter() {
+        exporter.store = copy;
+        exporter.coordinator = TransactionCoordinatorLog::new(copy);
+        for tail in truncated_tails(store, copy)? {
+            exporter.export_tail(&tail)?;
+        }
+    }
     Ok(exporter.summary)
 }
 
@@ -403,6 +411,21 @@ impl Exporter<'_> {
             segments: &input_segments(self.store, self.read_mode, dir)?,
             offsets,
             service,
+        })
+    }
+
+    /// Exports what only an older copy has. That copy must be the exporter's store.
+    fn export_tail(&mut self, tail: &TruncatedTail) -> Result<(), ReadError> {
+        let Some(name) = layout::parse_dir_name(tail.dir.as_str(), &[]) else {
+            return Ok(());
+        };
+        let mut offsets = OffsetSet::default();
+        offsets.add(tail.first_offset, i64::MAX);
+        self.export_segments(&SegmentsToExport {
+            name: &name,
+            segments: &input_segments(self.store, self.read_mode, &tail.dir)?,
+            offsets: Some(&offsets),
+            service: Service::NONE,
         })
     }
 

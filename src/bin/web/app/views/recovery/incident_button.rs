@@ -7,26 +7,18 @@ use storescope_language::keys;
 use yew::prelude::*;
 
 const FILE_NAME: &str = "storescope-incident.zip";
-const KAFKA_PROGRAM: &str = include_str!("../../../../../../examples/resend/ResendKafka.java");
-const ROCKETMQ_PROGRAM: &str =
-    include_str!("../../../../../../examples/resend/ResendRocketMq.java");
 
 #[component]
 pub fn IncidentButton(view: &ViewProps) -> Html {
     // There is no state while the worker is writing the files.
     let state = use_state(|| Some(DownloadState::Idle));
     let language = view.language;
-    let program = if view.loaded.outcome.broker.has_partitions() {
-        KAFKA_PROGRAM
-    } else {
-        ROCKETMQ_PROGRAM
-    };
     let onclick = {
         let (state, queries) = (state.setter(), view.queries.clone());
         move |_: MouseEvent| {
-            let (state, program) = (state.clone(), program.to_owned());
+            let state = state.clone();
             state.set(None);
-            queries.send(query::ExportIncident { program, language }, move |reply| {
+            queries.send(query::ExportIncident { language }, move |reply| {
                 state.set(Some(reply.map_or_else(DownloadState::Failed, |url| {
                     download_once(&url, FILE_NAME)
                 })));
