@@ -185,6 +185,16 @@ impl Prediction {
         })
     }
 
+    /// Returns true if a repair is advised although the broker would start and serve without it.
+    pub fn repairs_only_to_save_messages(&self) -> bool {
+        let serves = |plan: &Plan| {
+            let [starts, goes_on] = ["starts", "goesOn"].map(|it| plan.expect[it] == true);
+            starts && goes_on && plan.names("userLost") && !plan.names("blocking")
+        };
+        let mut as_it_is = self.plans.iter().filter(|plan| plan.is_as_it_is());
+        self.advice.repair_command().is_some() && as_it_is.any(serves)
+    }
+
     /// Returns the commands for the broker's tools that follow the chosen `plan`. There are none if
     /// the steps do not name that repair, because their offsets then describe another log.
     pub fn commands_after(&self, plan: &Plan) -> Vec<String> {

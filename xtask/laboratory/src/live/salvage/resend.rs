@@ -1,6 +1,7 @@
 //! Takes an incident on one node to its end: the printed steps, the resend, new traffic, a clean
 //! restart and a last read. In half of the trials, the broker has already restarted and taken
-//! traffic when storescope is asked.
+//! traffic when storescope is asked. Half of the operators do without a repair that only saves
+//! messages, because Kafka otherwise hardly ever has any to send again.
 
 use super::{
     account::{Account, Fate},
@@ -96,7 +97,7 @@ pub fn run(program: &Path, recording: &Recording, seed: u32) -> Row {
             false => row.cells.push("not restarted".into()),
         }
         files::copy_store(&trial.store, &folder.join("asked"))?;
-        let incident = trial.carry_out_steps(random.usize(10..100))?;
+        let incident = trial.carry_out_steps(random.usize(10..100), random.bool())?;
         trial.restart_and_read(&incident.remaining.settings)?;
         trial.judge(&incident, &evidence, row)
     })
@@ -148,15 +149,28 @@ impl Trial<'_> {
         Ok(())
     }
 
-    fn carry_out_steps(&self, new_messages: usize) -> Result<Incident> {
+    /// An operator who `skips_repair` starts the store as it is, and relies on the resend.
+    fn carry_out_steps(&self, new_messages: usize, skips_repair: bool) -> Result<Incident> {
         let operator = Operator {
             program: self.program,
             setup: self.recording.setup,
             node: 0,
             recording: &self.recording.folder(),
         };
-        let (storescope, prediction) = operator.consult(&self.store, self.folder)?;
-        let remaining = Remaining::after(&storescope, &prediction, &self.folder.join("desk"))?;
+        let (storescope, mut prediction) = operator.consult(&self.store, self.folder)?;
+        if prediction.advice.text().contains("Only server.log shows") {
+            let log = self.folder.join(RUNS[0]).join("node0.log");
+            // The recording's own restarts truncate nothing, and their log is not kept.
+            if log.exists() {
+                fs::copy(log, self.store.join("server.log"))?;
+                prediction = storescope.predict(self.folder)?;
+            }
+        }
+        let desk = self.folder.join("desk");
+        let remaining = match skips_repair && prediction.repairs_only_to_save_messages() {
+            true => Remaining::without_repair(&storescope, &desk)?,
+            false => Remaining::after(&storescope, &prediction, &desk)?,
+        };
 
         let run = self.folder.join(RUNS[1]);
         let mut session = self.start(&run, new_messages, &remaining.settings)?;
@@ -229,7 +243,18 @@ impl Trial<'_> {
 
         // The account has judged what is missing.
         let traffic = [recorded, &Traffic::default()];
-        let delivery = Delivery::judge(traffic, |_| false, &incident.export, &seen, now);
+        let mut delivery = Delivery::judge(traffic, |_| false, &incident.export, &seen, now);
+        let early = self.folder.join(RUNS[0]);
+        if early.exists() {
+            // No step can undo what the unadvised restart has delivered.
+            for (_, id) in session::observation(&early)?
+                .received
+                .iter()
+                .chain(&session::new_traffic(&early)?.received)
+            {
+                delivery.early.remove(id);
+            }
+        }
         row.failures.extend(delivery.failures());
         if delivery.duplicates > incident.kills + incident.export.retries {
             let duplicates = delivery.duplicates;

@@ -3,7 +3,7 @@
 use crate::{
     Result,
     live::{
-        files,
+        admin, files,
         prediction::{LossRow, Prediction, Storescope},
         settings::Settings,
     },
@@ -31,7 +31,6 @@ pub struct Remaining {
 impl Remaining {
     /// Runs the commands in the new directory `desk`. There is never a backup to restore.
     pub fn after(storescope: &Storescope, prediction: &Prediction, desk: &Path) -> Result<Self> {
-        files::recreate(desk)?;
         let number = prediction.local_choice()?;
         let plan = &prediction.plans[number];
         let mut commands = prediction.advice.saving_commands();
@@ -39,7 +38,32 @@ impl Remaining {
             let repair = storescope.command_line("repair");
             commands.push(format!("{repair} --plan {} --in-place", number + 1));
         }
-        let mut text = prediction.advice.text();
+        let setting = |step: &serde_json::Value| {
+            Some((
+                step["setting"].as_str()?.into(),
+                step["value"].as_str()?.into(),
+            ))
+        };
+        Ok(Self {
+            settings: plan.steps.iter().filter_map(setting).collect(),
+            tool_commands: prediction.commands_after(plan),
+            ..Self::after_commands(storescope, prediction.advice.text(), &commands, desk)?
+        })
+    }
+
+    /// Saves the incident folder of the store as it is, and takes the steps that this prints.
+    pub fn without_repair(storescope: &Storescope, desk: &Path) -> Result<Self> {
+        let command = format!("{} --incident incident", storescope.command_line("report"));
+        Self::after_commands(storescope, String::new(), &[command], desk)
+    }
+
+    fn after_commands(
+        storescope: &Storescope,
+        mut text: String,
+        commands: &[String],
+        desk: &Path,
+    ) -> Result<Self> {
+        files::recreate(desk)?;
         for command in commands {
             let mut shell = Command::new("sh");
             let script = format!(r#"storescope() {{ "$0" "$@"; }}; {command}"#);
@@ -49,17 +73,14 @@ impl Remaining {
             text += &files::output_with_status(&mut shell, &[0, 1, 2])?;
         }
         fs::write(desk.join("steps.txt"), &text)?;
-        let setting = |step: &serde_json::Value| {
-            Some((
-                step["setting"].as_str()?.into(),
-                step["value"].as_str()?.into(),
-            ))
-        };
         let mut saved = files::below(desk)?.into_iter();
         let record = saved.find(|file| file.ends_with("incident.json"));
+        let unwrapped = text.replace("\\\n", "");
+        let lines = unwrapped.lines();
+        let lines = lines.map(|line| Vec::from_iter(line.split_whitespace()).join(" "));
         Ok(Self {
-            settings: plan.steps.iter().filter_map(setting).collect(),
-            tool_commands: prediction.commands_after(plan),
+            settings: Settings::new(),
+            tool_commands: lines.filter(|it| admin::is_tool_command(it)).collect(),
             incident: record.and_then(|file| Some(file.parent()?.to_owned())),
             text,
         })
