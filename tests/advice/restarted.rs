@@ -92,7 +92,7 @@ fn a_kafka_group_that_may_have_skipped_new_records_goes_back_to_the_truncation()
     let advice = json(&store, "recover")["advice"].to_string();
     for part in [
         "--group ledger --topic payments:0 --reset-offsets --to-offset 540",
-        "what they sent to payments-0 between",
+        "what they sent to payments-0 from",
     ] {
         assert!(advice.contains(part), "{advice}");
     }
@@ -175,7 +175,7 @@ fn a_kafka_node_that_has_started_after_a_crash_asks_for_its_log_and_then_gives_t
         "{text}"
     );
     assert!(stdout(&store.run("check --json")).contains("k-truncated-in-log"));
-    assert_says(&store, &["what they sent to payments-1 between 20"]);
+    assert_says(&store, &["what they sent to payments-1 from 20"]);
 }
 
 /// The group would skip the first of the records that the folder sends again.
@@ -220,7 +220,7 @@ fn the_records_that_only_an_older_copy_has_are_exported_and_the_rest_gets_its_pe
     for part in [
         "truncated orders-0 at offset 908",
         "storescope report now older",
-        "between 2027-",
+        "from 2027-",
     ] {
         assert!(advice.contains(part), "{advice}");
     }

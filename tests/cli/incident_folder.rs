@@ -295,3 +295,12 @@ fn a_folder_of_format_1_still_opens() {
     assert!(report.contains("78 messages are gone"), "{report}");
     assert!(read(&stored.store, "closing.md.svg").contains("After the repair"));
 }
+
+/// On a real 4.9.7 broker, two groups got stuck at those entries after the next restart.
+#[test]
+fn a_start_without_the_advised_repair_ends_with_a_step_for_the_stale_entries() {
+    let store = zeroed_page();
+    let folder = store.folder.path().join("incident");
+    store.run(&format!("report --incident {}", folder.display()));
+    assert!(read(&folder, "report.html").contains("leaves stale queue entries"));
+}

@@ -177,14 +177,6 @@ impl Combination<'_> {
             .iter()
             .filter(|it| it.cause.kind == CauseKind::Failure);
         let failures = BTreeSet::from_iter(failures.filter_map(|it| self.find(it)));
-        // No trial of a repair looks for the findings about the past again.
-        let past = Plan::unrepaired(self.plans)
-            .into_iter()
-            .flat_map(|it| &it.history);
-        let past = past.filter(|it| it.is(FindingRole::FollowsEarlierTruncation));
-        let past = BTreeSet::from_iter(past.map(|it| identity(outcome, it)));
-        let outlasts_repairs =
-            |it: &Finding| outlasts_repairs(it) || past.contains(&identity(outcome, it));
         let lasts = |finding: &Finding| outlasts_repairs(finding) && !plan.copies_from_replica();
         for problem in &mut self.problems {
             let remedies = &mut problem.remedies;
@@ -468,7 +460,13 @@ pub(super) fn give(problem: &mut Problem, remedy: Remedy) {
 
 /// Returns true if no edit of the store cures `finding`, even if the repaired store hides it.
 fn outlasts_repairs(finding: &Finding) -> bool {
+    // The trial of a repair does not see every trace of an earlier truncation.
+    let replays = [
+        FindingRole::FollowsEarlierTruncation,
+        FindingRole::SetsOffsets,
+    ];
     ids::subject(&finding.id) == Some(ClaimSubject::BrokerLog)
+        || replays.into_iter().all(|role| finding.is(role))
         || finding.effect().is_some_and(|effect| {
             let is_input_note = effect.is_note() && effect.cure != Cure::Repair;
             effect.when == When::Past || effect.cure == Cure::RestoreLog || is_input_note

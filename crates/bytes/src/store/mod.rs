@@ -205,6 +205,8 @@ pub struct Store {
     pub has_loose_queues: bool,
     /// The version that the broker's own log names, if the log was provided.
     pub logged_version: Option<String>,
+    /// True if that log has the lines of a startup.
+    pub has_logged_startup: bool,
     /// The ID of the cluster that the same log names.
     pub logged_cluster_id: Option<String>,
     /// The mount point of the disk whose usage was measured.

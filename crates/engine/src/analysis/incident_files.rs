@@ -10,13 +10,15 @@ use std::io::{self, Write};
 use storescope_language::escape::escape_control;
 use storescope_model::Progress;
 use storescope_model::broker::RecoveryOptions;
+use storescope_model::finding::FindingRole;
 use storescope_model::result::losses::Loss;
 use storescope_model::result::plan::Plan;
 use storescope_view::incident::{self as files, IncidentRecord, RecordedStart};
 use storescope_view::report::loss_export::{ExportFormat, spreadsheet_row};
 
 /// The name and the content of a file.
-pub type NamedBytes = (&'static str, Vec<u8>);
+pub type NamedFile<W> = (&'static str, W);
+pub type NamedBytes = NamedFile<Vec<u8>>;
 
 /// Writes `resend.jsonl` and `lost.csv`.
 pub struct Lists<W> {
@@ -54,7 +56,7 @@ impl<W: Write> Lists<W> {
     pub fn finish(
         self,
         record: &mut IncidentRecord,
-    ) -> io::Result<([(&'static str, W); 2], Option<NamedBytes>)> {
+    ) -> io::Result<([NamedFile<W>; 2], Option<NamedBytes>)> {
         record.earlier_exports.extend(self.used);
         let lists = [(files::RESEND, self.resend), (files::LOST, self.lost)];
         let (name, source) = files::resend_program(record.has_partitions);
@@ -116,12 +118,17 @@ impl Analysis {
             false if follows_plan(&chosen)? => (&chosen, 0, true),
             false => (self, start.plan, false),
         };
+        let diagnosis = described.diagnosis(progress)?;
+        let mut findings = diagnosis.problems().iter().flat_map(|it| &it.findings);
+        let leaves_stale_entries =
+            plan.is_unrepaired() && findings.any(|it| it.is(FindingRole::OutlastsTruncation));
         let (record, time_ms) = (listing.record, start.time_ms);
         record.address = self.client_address(record.has_partitions);
         let saved = self.record_saved(record, &account.lost, progress)?;
         record.add_start(RecordedStart {
             plan: index,
             is_advised,
+            leaves_stale_entries,
             has_unlisted_losses: account.has_unlisted_losses,
             saved,
             ..start

@@ -310,6 +310,7 @@ impl<'b> BrokerList<'b> {
             Some((log, ending))
         })?;
         opened.store.logged_version = broker.version_in_server_log(&log).map(str::to_owned);
+        opened.store.has_logged_startup = ending.is_some() || opened.store.logged_version.is_some();
         opened.store.logged_cluster_id = broker.cluster_id_in_server_log(&log).map(str::to_owned);
         let finding =
             interrupted::interrupted_recovery_finding(broker, &opened.store, options, &log);

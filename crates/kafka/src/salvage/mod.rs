@@ -87,9 +87,10 @@ impl Salvager for KafkaSalvager {
         store: &Store,
         options: &RecoveryOptions,
     ) -> Result<Vec<Finding>, ReadError> {
-        let mut findings = truncation::earlier_truncation_findings(store, options)?;
+        let crash = past_crash::PastCrash::find(store)?;
+        let mut findings = truncation::earlier_truncation_findings(store, options, crash.as_ref())?;
         findings.extend(older_copy::findings(store)?);
-        findings.extend(past_crash::finding(store)?);
+        findings.extend(crash.and_then(|crash| crash.finding(store)));
         Ok(findings)
     }
 
@@ -124,17 +125,19 @@ impl Salvager for KafkaSalvager {
             let name = partition.as_text()?;
             let scope = Scope::partition(&StorePath::new(name));
             let topic = parse_dir_name(name, &[])?.topic;
-            let of_producers = (!crate::topics::is_internal(&topic)).then(|| partition.clone());
             let offset = offset?;
             let number = offset
                 .as_number()
                 .or_else(|| offset.as_text()?.parse().ok())?;
-            let mut facts = truncation::period_at(store, name, number).unwrap_or_default();
+            let mut facts = Facts::new();
+            if !crate::topics::is_internal(&topic) {
+                facts = truncation::period_at(store, name, number).unwrap_or_default();
+                facts.extend(facts! { path = partition.clone() });
+            }
             facts.extend(facts! { partition = partition, offset = offset });
             // A log's layout need not have dates.
             let time = time.filter(|time| time.as_text() != Some(""));
             facts.extend(time.map(|time| ("time".into(), time)));
-            facts.extend(of_producers.map(|name| ("path".into(), name)));
             Some(Finding::new(ids::K_TRUNCATED_IN_LOG, Severity::Warning, None, facts).about(scope))
         };
         let lines =

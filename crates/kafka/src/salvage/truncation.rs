@@ -5,9 +5,11 @@
 //! older epoch, the records in between are lost and their offsets were assigned again. Consumers
 //! detect a truncation by the same rule (KIP-320).
 //!
-//! A single 3.x node keeps its epoch after a crash. There the evidence is a group whose committed
-//! offset went back, while the record that it had consumed last is newer than that commit.
+//! A single 3.x node keeps its epoch after a crash. There the evidence is a consumed record that is
+//! newer than its commit. It is looked for where a committed offset went back, and at each group's
+//! last commit before the crash.
 
+use super::past_crash::PastCrash;
 use crate::consumer_offsets::rewritten::{CLOCK_SKEW_MS, first_rewritten_offset};
 use crate::contents::segment_log::SegmentLookup;
 use crate::contents::walk::{
@@ -75,6 +77,7 @@ struct GroupOffsetCommit {
 pub(super) fn earlier_truncation_findings(
     store: &Store,
     options: &RecoveryOptions,
+    crash: Option<&PastCrash>,
 ) -> Result<Vec<Finding>, ReadError> {
     let read_mode = requested_release(options).recovery_behavior().read_mode;
     let is_of_users = |dir: &&StorePath| {
@@ -88,7 +91,7 @@ pub(super) fn earlier_truncation_findings(
     }
     // Each kind has its own limit, because the kinds that occur decide the advice.
     findings.truncate(MAX_LISTED);
-    findings.extend(reused_offset_findings(store, options, &epochs)?);
+    findings.extend(reused_offset_findings(store, options, &epochs, crash)?);
     Ok(findings)
 }
 
@@ -98,6 +101,7 @@ fn reused_offset_findings(
     store: &Store,
     options: &RecoveryOptions,
     epochs: &BTreeMap<&str, LeaderEpochs>,
+    crash: Option<&PastCrash>,
 ) -> Result<Vec<Finding>, ReadError> {
     let recovered = RecoveredLogState::default();
     let mut search = TruncationSearch {
@@ -105,6 +109,7 @@ fn reused_offset_findings(
         logs: SegmentLookup::new(store, &recovered, options, StoreSnapshotPoint::Before),
         epoch_start_times: BTreeMap::new(),
         previous_commits: BTreeMap::new(),
+        before_crash: BTreeMap::new(),
         evidence: BTreeMap::new(),
     };
     for_each_offset_commit(store, options, &mut |commit| {
@@ -112,8 +117,13 @@ fn reused_offset_findings(
         let Some(partition_epochs) = epochs.get(commit.partition.as_str()) else {
             return Ok(());
         };
+        if !partition_epochs.has_several() && crash.is_some_and(|it| commit.time_ms < it.restart_ms)
+        {
+            search.remember_before_crash(&commit);
+        }
         search.add_commit(commit, partition_epochs)
     })?;
+    crash.map_or(Ok(()), |crash| search.examine_commits_before(crash))?;
     let (mut truncations, mut skips) = (Vec::new(), Vec::new());
     for (partition, commits) in &search.evidence {
         let batches = &mut BatchTimestampLookup::new(store, &mut search.logs, partition);
@@ -149,10 +159,39 @@ struct TruncationSearch<'s> {
     epoch_start_times: BTreeMap<String, Vec<(i64, i64)>>,
     /// The latest commit so far, by partition and group.
     previous_commits: BTreeMap<(String, String), CommittedOffset>,
+    /// The same at the time of the last crash, for the partitions that have a single epoch.
+    before_crash: BTreeMap<(String, String), CommittedOffset>,
     evidence: BTreeMap<String, CommitsPastTruncation>,
 }
 
 impl TruncationSearch<'_> {
+    fn remember_before_crash(&mut self, commit: &GroupOffsetCommit) {
+        let key = (commit.partition.clone(), commit.group.clone());
+        let time_ms = commit.time_ms;
+        self.before_crash.extend(
+            commit
+                .offset
+                .map(|offset| (key, CommittedOffset { offset, time_ms })),
+        );
+    }
+
+    /// Records the truncations that no later commit shows, because the log had grown past the
+    /// group's offset before it fetched again.
+    fn examine_commits_before(&mut self, crash: &PastCrash) -> Result<(), ReadError> {
+        for ((partition, group), commit) in std::mem::take(&mut self.before_crash) {
+            if let Some(end) = self.first_offset_rewritten_after(commit, &partition)? {
+                let mut batches = BatchTimestampLookup::new(self.store, &mut self.logs, &partition);
+                let time_ms = batches.timestamp_at_offset(end)?;
+                if time_ms.is_some_and(|it| crash.precedes(self.store, &batches.dir, end, it)) {
+                    let commits = self.evidence.entry(partition).or_default();
+                    let past = commits.entry((end, group)).or_default();
+                    past.highest = std::cmp::max_by_key(past.highest, commit, |it| it.offset);
+                }
+            }
+        }
+        Ok(())
+    }
+
     /// Records any truncation that `commit` shows. `epochs` are those of the consumed partition.
     fn add_commit(
         &mut self,
@@ -163,6 +202,7 @@ impl TruncationSearch<'_> {
         let Some(offset) = commit.offset else {
             // A tombstone voids the group's earlier commits.
             self.previous_commits.remove(&key);
+            self.before_crash.remove(&key);
             let commits = self.evidence.entry(commit.partition).or_default();
             commits.retain(|(_, group), _| *group != commit.group);
             return Ok(());
@@ -345,13 +385,12 @@ impl<'l, 's> BatchTimestampLookup<'l, 's> {
     /// it, as far as they exist and are in order.
     fn period_at(&mut self, offset: i64) -> Result<Facts, ReadError> {
         let since = self.timestamp_at_offset(offset.saturating_sub(1))?;
-        Ok(match (since, self.timestamp_at_offset(offset)?) {
-            (Some(since @ 0..), Some(restarted)) if since < restarted => {
-                facts! { since = since, restarted = restarted }
-            }
-            (Some(since @ 0..), None) => facts! { since = since },
-            _ => Facts::new(),
-        })
+        let restarted = self.timestamp_at_offset(offset)?;
+        let is_in_order = restarted.is_none() || since < restarted;
+        let times = [("since", since), ("restarted", restarted)].into_iter();
+        let known = times.filter_map(|(name, time)| Some((name, time.filter(|it| *it >= 0)?)));
+        let facts = known.map(|(name, time)| (name.into(), time.into()));
+        Ok(facts.filter(|_| is_in_order).collect())
     }
 
     /// Returns the latest timestamp in the batch that contains `offset`.

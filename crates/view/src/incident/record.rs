@@ -61,6 +61,9 @@ pub struct RecordedStart {
     pub is_reverted: bool,
     /// True if more may be lost than the files can list.
     pub has_unlisted_losses: bool,
+    /// True if queue entries stay past the end of the log, which only a repair erases.
+    #[serde(default)]
+    pub leaves_stale_entries: bool,
     /// The user messages that the plan saves, by topic.
     pub saved: BTreeMap<String, u64>,
 }

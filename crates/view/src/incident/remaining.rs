@@ -24,10 +24,15 @@ pub fn remaining_steps(
         .unwrap_or_default()
         .to_vec();
     steps.retain(|step| step.purpose != StepPurpose::SaveLosses);
-    // A journal shows that the broker has started.
+    // A journal shows that the broker has started, and that the commands before the resend ran.
     if record.total(|topic| topic.exported.sent) > 0 {
         let start = steps.iter().position(|step| step.starts_broker);
         steps.drain(..start.map_or(0, |index| index.saturating_add(1)));
+        let resend = steps
+            .iter()
+            .position(|it| it.purpose == StepPurpose::Resend);
+        let done = steps.extract_if(..resend.unwrap_or(0), |it| !it.commands.is_empty());
+        done.for_each(drop);
     }
     let resend = steps
         .iter()
@@ -94,6 +99,9 @@ fn steps_for_lists(
         // The steps for a cluster's nodes cover the rows that have no period here.
         .filter(|_| !record.is_of_cluster || !record.destroyed_periods.is_empty()),
         step_for_periods(record, language),
+        (record.starts.last())
+            .filter(|start| start.leaves_stale_entries)
+            .map(|_| language.sentence(keys::CLOSING_STEP_STALE_ENTRIES, &facts! {})),
     ];
     let others = others
         .into_iter()
@@ -104,10 +112,13 @@ fn steps_for_lists(
         record.total(|it| it.exported.retries),
         &resend,
     );
+    let timed = record.total(|it| it.exported.timed);
+    let timed = for_count(keys::CLOSING_STEP_TIMED, timed, &resend);
     let dry_run = folder.map(|_| language.sentence(keys::SCREEN_RESEND_DRY_RUN, &facts! {}));
     let details = dry_run
         .unwrap_or_default()
-        .then(retries.unwrap_or_default());
+        .then(retries.unwrap_or_default())
+        .then(timed.unwrap_or_default());
     let resend = pending.map(|text| step(text.then(details), Vec::new(), command));
     let purpose = StepPurpose::Resend;
     let steps = resend.into_iter().chain(others);

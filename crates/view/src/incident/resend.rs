@@ -6,6 +6,8 @@ use sha2::{Digest, Sha256};
 use std::collections::HashSet;
 use storescope_bytes::decode::hex;
 
+const TIMER_TOPIC: &str = "rmq_sys_wheel_timer";
+
 /// Identifies a line in the journal: the SHA-256 of its text, in hex.
 pub fn line_digest(line: &str) -> String {
     hex(&Sha256::digest(line))
@@ -23,6 +25,9 @@ pub struct ResendCounts {
     pub pending: u64,
     /// Those of the `pending` ones that only one group was still retrying.
     pub retries: u64,
+    /// Those of the `pending` ones that RocketMQ's timer has held. Whether it still delivers an
+    /// overdue one depends on which of its threads starts first.
+    pub timed: u64,
 }
 
 impl ResendCounts {
@@ -82,6 +87,8 @@ impl Journal<'_> {
         } else {
             let is_retry = labels.properties.is_retry(labels.stored_topic.as_deref());
             counts.retries = counts.retries.saturating_add(is_retry.into());
+            let is_timed = labels.stored_topic.as_deref() == Some(TIMER_TOPIC);
+            counts.timed = counts.timed.saturating_add(is_timed.into());
             &mut counts.pending
         };
         *count = count.saturating_add(1);
@@ -95,15 +102,17 @@ mod tests {
     use crate::incident::IncidentRecord;
 
     #[test]
-    fn the_retries_of_push_and_pop_consumers_are_counted() {
+    fn the_messages_that_can_arrive_twice_are_counted() {
         let mut record = IncidentRecord::new(false);
         for line in [
             r#"{"topic":"T","properties":{"RETRY_TOPIC":"T"}}"#,
             r#"{"topic":"T","storedTopic":"%RETRY%pop_T","properties":{}}"#,
             r#"{"topic":"T","storedTopic":"SCHEDULE_TOPIC_XXXX"}"#,
+            r#"{"topic":"T","storedTopic":"rmq_sys_wheel_timer"}"#,
         ] {
             Journal::default().count(line, &mut record).unwrap();
         }
         assert_eq!(record.total(|topic| topic.exported.retries), 2);
+        assert_eq!(record.total(|topic| topic.exported.timed), 1);
     }
 }

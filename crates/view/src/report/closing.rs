@@ -221,7 +221,9 @@ fn blocks(story: Story, record: &IncidentRecord, options: &ReportOptions) -> Vec
     document.heading(keys::CLOSING_HAPPENED);
     document.paragraph(period(&all, language).into_iter().chain([story.cause]));
     document.heading(keys::CLOSING_DONE);
-    document.list(story.done);
+    let sent = Some(record.total(|topic| topic.exported.sent)).filter(|n| *n > 0);
+    let sent = sent.map(|n| language.sentence(keys::CLOSING_SENT, &facts! { n = n }));
+    document.list(story.done.into_iter().chain(sent).collect::<Vec<_>>());
     document.blocks.extend(story.picture.map(Block::Picture));
 
     for (name, topic) in &record.topics {
@@ -233,9 +235,12 @@ fn blocks(story: Story, record: &IncidentRecord, options: &ReportOptions) -> Vec
     if steps.is_empty() {
         document.add_translated_paragraph(keys::CLOSING_NOTHING_TO_DO, &facts! {});
     } else {
-        document.push(Block::Steps(
-            steps.into_iter().map(|step| step.sentence).collect(),
-        ));
+        let with_commands = |step: DescribedStep| {
+            let commands = step.commands.iter().filter(|it| it.subcommand.is_none());
+            let commands = commands.map(|command| monospace(&command.to_string()));
+            commands.fold(step.sentence, Sentence::then)
+        };
+        document.push(Block::Steps(steps.into_iter().map(with_commands).collect()));
     }
     let method = language.sentence(keys::CLOSING_METHOD, &facts! {});
     document.push(Block::SmallPrint(method.then(redaction_notice(options))));
@@ -303,6 +308,9 @@ fn write_topic(document: &mut Document, name: &str, topic: &TopicAccount, record
         "" => language.text(keys::CLOSING_UNKNOWN_TOPIC).to_owned(),
         _ => language.plain(keys::CLOSING_TOPIC, &facts! { name = name.to_owned() }),
     }));
+    if name.is_empty() {
+        document.add_translated_paragraph(keys::CLOSING_UNKNOWN_TOPIC_MEANING, &facts! {});
+    }
     let sentences = period(&[topic], language).into_iter();
     document.paragraph(sentences.chain(account(
         &[topic],
@@ -313,12 +321,14 @@ fn write_topic(document: &mut Document, name: &str, topic: &TopicAccount, record
     let columns = [
         keys::CLOSING_COLUMN_SAVED,
         keys::CLOSING_COLUMN_EXPORTED,
+        keys::CLOSING_COLUMN_RECEIVED,
         keys::CLOSING_COLUMN_SENT,
         keys::CLOSING_COLUMN_GONE,
     ];
     let counts = [
         topic.saved,
         topic.exported.total(),
+        topic.exported.received,
         topic.exported.sent,
         topic.gone,
     ];

@@ -138,6 +138,10 @@ pub(super) fn steps_for_kind(findings: &[&Finding], language: Language) -> Vec<D
     } else {
         MAX_STEPS_OF_A_KIND
     };
+    // An internal topic has no step.
+    worded.retain(|it| !is_of_past || !step_for(it, language).sentence.is_empty());
+    let widened = is_of_past.then(|| with_common_period(&worded));
+    let worded = widened.as_ref().map_or(worded, |all| all.iter().collect());
     let (mut steps, mut others) = (Vec::<DescribedStep>::new(), Vec::new());
     let mut wordings = BTreeSet::new();
     for finding in worded {
@@ -173,6 +177,27 @@ pub(super) fn steps_for_kind(findings: &[&Finding], language: Language) -> Vec<D
     });
     steps.extend(last);
     steps
+}
+
+/// Gives each of the `findings` the period that covers those of all, because one step names them
+/// together. A side that one of them lacks is open.
+fn with_common_period(findings: &[&Finding]) -> Vec<Finding> {
+    let times = |name| {
+        findings
+            .iter()
+            .map(move |it| it.facts.get(name)?.as_number())
+    };
+    let since = times("since").min().flatten();
+    let until = times("restarted").try_fold(i64::MIN, |last, time| Some(last.max(time?)));
+    let widen = |finding: &&Finding| {
+        let mut finding = (*finding).clone();
+        for (name, time) in [("since", since), ("restarted", until)] {
+            finding.facts.remove(name);
+            (finding.facts).extend(time.map(|time| (name.into(), time.into())));
+        }
+        finding
+    };
+    findings.iter().map(widen).collect()
 }
 
 fn step_for(finding: &Finding, language: Language) -> DescribedStep {

@@ -17,8 +17,8 @@ pub struct Export {
     pub text: String,
     /// The ids of the messages that the producer will send.
     pub sent: BTreeSet<String>,
-    /// One group was retrying this many of them. The steps say that they can arrive twice.
-    pub retries: usize,
+    /// The steps say that this many of them can arrive twice: the retries and the timed ones.
+    pub repeatable: usize,
 }
 
 impl Export {
@@ -34,8 +34,8 @@ impl Export {
             }
             if !SKIPPED.iter().any(|&member| line.contains_key(member)) {
                 self.sent.insert(id);
-                self.retries +=
-                    usize::from(text.contains("%RETRY%") || text.contains("RETRY_TOPIC"));
+                let marks = ["%RETRY%", "RETRY_TOPIC", "rmq_sys_wheel_timer"];
+                self.repeatable += usize::from(marks.iter().any(|mark| text.contains(mark)));
             }
             self.text += &format!("{}\n", Value::Object(line));
         }

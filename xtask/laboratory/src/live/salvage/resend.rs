@@ -1,7 +1,7 @@
 //! Takes an incident on one node to its end: the printed steps, the resend, new traffic, a clean
 //! restart and a last read. In half of the trials, the broker has already restarted and taken
-//! traffic when storescope is asked. Half of the operators do without a repair that only saves
-//! messages, because Kafka otherwise hardly ever has any to send again.
+//! traffic when storescope is asked. Half of Kafka's operators do without a repair that only saves
+//! messages, because they would otherwise hardly ever have any to send again.
 
 use super::{
     account::{Account, Fate},
@@ -97,7 +97,10 @@ pub fn run(program: &Path, recording: &Recording, seed: u32) -> Row {
             false => row.cells.push("not restarted".into()),
         }
         files::copy_store(&trial.store, &folder.join("asked"))?;
-        let incident = trial.carry_out_steps(random.usize(10..100), random.bool())?;
+        let incident = trial.carry_out_steps(
+            random.usize(10..100),
+            broker == Broker::Kafka && random.bool(),
+        )?;
         trial.restart_and_read(&incident.remaining.settings)?;
         trial.judge(&incident, &evidence, row)
     })
@@ -256,7 +259,7 @@ impl Trial<'_> {
             }
         }
         row.failures.extend(delivery.failures());
-        if delivery.duplicates > incident.kills + incident.export.retries {
+        if delivery.duplicates > incident.kills + incident.export.repeatable {
             let duplicates = delivery.duplicates;
             row.failures
                 .push(format!("messages that are stored twice: {duplicates}"));

@@ -127,11 +127,16 @@ fn periods_in(text: &str) -> Vec<RangeInclusive<i64>> {
     for sentence in text.split(". ").filter(names_sends) {
         let times = Vec::from_iter(sentence.split(" UTC").filter_map(time_at_end));
         periods.extend(times.chunks(2).map(|pair| match pair {
-            [_] if sentence.contains("shortly before") => 0..=pair[0],
+            [_] if ends_only(sentence) => 0..=pair[0],
             _ => pair[0]..=pair.get(1).copied().unwrap_or(i64::MAX),
         }));
     }
     periods
+}
+
+fn ends_only(sentence: &str) -> bool {
+    sentence.contains("shortly before")
+        || sentence.contains(" until ") && !sentence.contains(" from ")
 }
 
 fn time_at_end(text: &str) -> Option<i64> {
