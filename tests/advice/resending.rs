@@ -230,7 +230,7 @@ fn one_step_names_every_user_partition_that_the_log_shows_truncated() {
     assert!(!step.contains("__consumer_offsets"), "{step}");
 
     // The step's period must cover that of a later partition too.
-    let line = lines[1].replace("offset 5", "offset 900");
+    let line = lines[1].replace("offset 5", "offset 1037");
     fs::write(store.store.join("server.log"), &line).unwrap();
     let period = || {
         let advice = json(&store, "recover")["advice"]["sentence"].to_string();
@@ -238,6 +238,10 @@ fn one_step_names_every_user_partition_that_the_log_shows_truncated() {
         rest[..27].to_owned()
     };
     let alone = period();
-    fs::write(store.store.join("server.log"), line + &lines[2]).unwrap();
+    fs::write(
+        store.store.join("server.log"),
+        line + &lines[2].replace("offset 5", "offset 15"),
+    )
+    .unwrap();
     assert!(period() < alone, "{alone}");
 }

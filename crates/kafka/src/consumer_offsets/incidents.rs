@@ -221,13 +221,17 @@ pub(super) fn report_out_of_range_commits(
     deleted: &BTreeSet<StorePath>,
 ) {
     for row in rows {
+        let mut facts = row.next.why.facts.clone();
         let (id, severity) = match row.next.why.id.as_str() {
             reasons::K_BEFORE_LOG => (ids::K_POSITION_BEFORE_LOG, Severity::Warning),
             reasons::K_BEHIND_LOG => (ids::K_POSITION_BEHIND_LOG, Severity::Warning),
             reasons::K_CUT_BACK => (ids::K_POSITION_CUT_BACK, Severity::Info),
+            reasons::K_EXPIRES if facts.contains_key("end") => {
+                facts.extend(row.consumer_offset.map(|it| ("offset".into(), it.into())));
+                (ids::K_POSITION_CUT_BACK, Severity::Info)
+            }
             _ => continue,
         };
-        let mut facts = row.next.why.facts.clone();
         // The step sets the offset to `end`, which must not be after a record that is unread.
         let resume = facts.remove("resume");
         if let Some(reached) = resume.and_then(|resume| facts.insert("end".into(), resume)) {

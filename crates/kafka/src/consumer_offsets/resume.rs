@@ -203,11 +203,12 @@ pub(super) fn next_delivery_after_commit_expiry(
         again: pos_of(at.saturating_sub(log.first_offset())),
         skipped: pos_of(log.end.saturating_sub(at)),
     };
-    // The reset that a truncation needs must not be hidden. It also renews the commit.
-    if next.why.id == reasons::K_CUT_BACK {
-        return (next, Some(cost));
-    }
-    let facts = facts! { offset = offset, again = cost.again, skipped = cost.skipped };
+    // A group that reconnects in time still needs the reset for a truncation.
+    let mut facts = match next.why.id == reasons::K_CUT_BACK {
+        true => next.why.facts,
+        false => Facts::new(),
+    };
+    facts.extend(facts! { offset = offset, again = cost.again, skipped = cost.skipped });
     (
         next_delivery_with_unknown_offset(reasons::K_EXPIRES, facts),
         Some(cost),
