@@ -56,8 +56,7 @@ pub struct WorkerPool {
 
 struct PoolWorker {
     worker: Worker,
-    /// The program, until the worker has it. Receiving it costs as much as reading several
-    /// megabytes.
+    /// The program, until the worker has it.
     unsent_module: Cell<Option<JsValue>>,
     /// The ring buffers of this worker's finished streams, kept for reuse because browsers allocate
     /// and free shared memory slowly. Only the same worker reuses a buffer, so a cancelled stream
